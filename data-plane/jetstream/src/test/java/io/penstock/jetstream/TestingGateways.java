@@ -1,7 +1,5 @@
 package io.penstock.jetstream;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
@@ -40,9 +38,6 @@ public final class TestingGateways {
 
     /** Whether the system account's messages are dropped, so that regions do not learn of each other's streams. */
     public boolean systemSilent;
-
-    /** Whether regions do not say that they record supersessions, as in release 0.5. */
-    public boolean withoutSupersession;
 
     /** The streams that hear nothing from their standbys. */
     public final Set<String> deaf = new HashSet<>();
@@ -149,11 +144,6 @@ public final class TestingGateways {
             String asked = LetterCalls.streamAskedBy(subject, reply);
             if (asked != null && payload.length > 2 && payload[0] == 'F' && deaf.contains(asked)) {
                 return true;
-            }
-            if (withoutSupersession && subject.equals("$JS.REGION.HEAD")) {
-                payload = new String(payload, UTF_8)
-                        .replace(",\"recordsSupersession\":true", "")
-                        .getBytes(UTF_8);
             }
             Set<String> queues = new HashSet<>();
             List<Sub> receivers = matching(route);

@@ -19,7 +19,7 @@ public record ConnectUrls(List<String> clients, List<String> webSockets, List<St
         return new ConnectUrls(
                 all(nodes, RouteInfo::clientUrls),
                 all(nodes, RouteInfo::webSocketUrls),
-                all(nodes, node -> node.leaves().urls()));
+                all(nodes, RouteInfo::leafUrls));
     }
 
     private static List<String> all(List<RouteInfo> nodes, Function<RouteInfo, List<String>> urls) {

@@ -229,11 +229,6 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         return dedicated;
     }
 
-    /** Whether the other node understands which cluster behind a leaf link interest and messages come from. */
-    boolean knowsLeaves() {
-        return remote.leaves().understood();
-    }
-
     /** Whether it is open and neither side has permissions, so that any message may cross it. */
     boolean isUnrestricted() {
         return session.isOpen()
@@ -269,16 +264,6 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     }
 
     @Override
-    public boolean relaysQueues() {
-        return remote.queueRelay();
-    }
-
-    @Override
-    public boolean tracesMessages() {
-        return remote.traces();
-    }
-
-    @Override
     public Peer peer() {
         return new Peer(Peer.Kind.ROUTE, id, serverName());
     }
@@ -297,7 +282,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         }
         Outbox outbox = from.outbox(this);
         outbox.chargeTo(flow);
-        boolean tagged = (message.isFromRegion() || !message.leafCluster().isEmpty()) && knowsLeaves();
+        boolean tagged = message.isFromRegion() || !message.leafCluster().isEmpty();
         if (!RouteEncoder.write(
                 outbox, message, !dedicated, tagged, place, context.options().maxControlLine())) {
             message.withhold();

@@ -4,7 +4,6 @@ import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.remote.InterestFeed;
 import io.penstock.broker.remote.RouteEncoder;
 import io.penstock.broker.routing.Interest;
-import io.penstock.broker.routing.LocalInterest;
 import io.penstock.protocol.metrics.RecoveryCheck;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -65,11 +64,8 @@ final class RouteFeed extends InterestFeed {
     }
 
     @Override
-    protected Interest view(Interest marked) {
-        if (marked.region() != null) {
-            return route.remote().gateways() == null ? null : marked;
-        }
-        return route.knowsLeaves() ? marked : marked.untagged();
+    protected boolean tells(Interest interest) {
+        return interest.region() == null || route.remote().gateways() != null;
     }
 
     @Override
@@ -77,8 +73,7 @@ final class RouteFeed extends InterestFeed {
         if (!route.options().permissions().isImported(interest.pattern())) {
             return 0;
         }
-        LocalInterest local = account.graph().interest();
-        return route.knowsLeaves() ? local.weight(interest) : local.totalWeight(interest);
+        return account.graph().interest().weight(interest);
     }
 
     @Override

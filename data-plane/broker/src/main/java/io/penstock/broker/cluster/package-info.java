@@ -6,7 +6,6 @@
  * that returns under its name and address with a new server id replaces its old self at once.
  *
  * <p>A queue group prefers members on the publisher's node, then draws another node in proportion to its members. If no
- * member there takes the message, that node relays it to another node or region with members, visiting none twice. Only
- * nodes that announce {@code queue_relay} in INFO are relayed to.
+ * member there takes the message, that node relays it to another node or region with members, visiting none twice.
  */
 package io.penstock.broker.cluster;

@@ -161,7 +161,7 @@ abstract sealed class GatewayConnection extends SocketConnection implements Rout
     public final void onInfo(byte[] bytes, int offset, int length) {
         GatewayInfo info;
         try {
-            info = GatewayInfo.read(bytes, offset, length);
+            info = context.oldNodes().correct(GatewayInfo.read(bytes, offset, length));
         } catch (IOException e) {
             fail(ClosedReason.PARSE_ERROR, "its INFO cannot be read");
             return;
@@ -197,6 +197,18 @@ abstract sealed class GatewayConnection extends SocketConnection implements Rout
     final void refuse(ClosedReason reason, String error) {
         report(error);
         closeOnLoop(reason, ErrorText.line(error));
+    }
+
+    /** Refuses a node that has shown after its greeting that it is too old; from any thread. */
+    final void refuseIfTooOld() {
+        String refusal = context.oldNodes().correct(remote).refusal();
+        if (refusal != null) {
+            onLoop(() -> {
+                if (!isClosing()) {
+                    refuse(ClosedReason.WRONG_GATEWAY, refusal);
+                }
+            });
+        }
     }
 
     /** Closes when what waits is sent; from any thread. */

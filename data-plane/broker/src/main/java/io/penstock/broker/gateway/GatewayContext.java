@@ -10,7 +10,12 @@ import io.vertx.core.internal.VertxInternal;
 
 /** What the gateway connections of one broker share. */
 record GatewayContext(
-        NodeState node, VertxInternal vertx, Routers routers, LocalRegistry registry, GatewayCounters counters) {
+        NodeState node,
+        VertxInternal vertx,
+        Routers routers,
+        LocalRegistry registry,
+        GatewayCounters counters,
+        OldNodes oldNodes) {
 
     GatewayOptions options() {
         return node.options().gateway();

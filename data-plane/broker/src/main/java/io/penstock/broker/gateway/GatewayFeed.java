@@ -38,8 +38,8 @@ final class GatewayFeed extends InterestFeed {
     }
 
     @Override
-    protected Interest view(Interest marked) {
-        return marked.region() != null || RegionSubjects.staysInside(marked.pattern()) ? null : marked;
+    protected boolean tells(Interest interest) {
+        return interest.region() == null && !RegionSubjects.staysInside(interest.pattern());
     }
 
     @Override

@@ -77,7 +77,7 @@ public final class Gateways implements RegionView, RegionLinks, ClusterInterest 
     private volatile boolean lameDuck;
 
     public Gateways(NodeState node, VertxInternal vertx, Routers routers, LocalRegistry registry) {
-        this.context = new GatewayContext(node, vertx, routers, registry, new GatewayCounters());
+        this.context = new GatewayContext(node, vertx, routers, registry, new GatewayCounters(), new OldNodes());
         this.listener = new Acceptor(vertx, routers.lanes().loops());
         SortedMap<String, Boolean> configured = new TreeMap<>();
         context.options().remotes().forEach(remote -> configured.put(remote.name(), false));
@@ -170,6 +170,7 @@ public final class Gateways implements RegionView, RegionLinks, ClusterInterest 
         if (!running) {
             return;
         }
+        open.all().forEach(GatewayConnection::refuseIfTooOld);
         List<GatewayInfo> links =
                 open.all().stream().map(GatewayConnection::remote).toList();
         Neighbourhood now = Neighbourhood.of(lameDuck ? List.of() : ownUrls, links, peers);
@@ -220,7 +221,7 @@ public final class Gateways implements RegionView, RegionLinks, ClusterInterest 
                 options.tls() != null,
                 lameDuck,
                 false,
-                true,
+                identity.productVersion(),
                 gossip);
     }
 

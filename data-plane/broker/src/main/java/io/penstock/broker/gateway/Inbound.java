@@ -185,6 +185,10 @@ final class Inbound extends GatewayConnection {
                     new String(bytes, message.accountOffset(), message.accountLength(), StandardCharsets.ISO_8859_1);
             account = context.registry().getOrCreate(WireName.decode(name));
         }
+        if (account.isSystem() && context.oldNodes().recognise(remote(), message, bytes)) {
+            refuseIfTooOld();
+            return;
+        }
         AccountLane counters = account.graph().lane(lane);
         counters.gatewayInMessages++;
         counters.gatewayInBytes += message.contentLength();

@@ -62,17 +62,6 @@ final class Region implements RemoteServer {
     }
 
     @Override
-    public boolean relaysQueues() {
-        Outbound current = link;
-        return current != null && current.remote().relaysQueues();
-    }
-
-    @Override
-    public boolean tracesMessages() {
-        return true;
-    }
-
-    @Override
     public Peer peer() {
         Outbound current = link;
         return current == null ? new Peer(Peer.Kind.GATEWAY, 0, name) : current.peer();

@@ -3,7 +3,8 @@
  *
  * <p>TLS comes first, as on nats-server's gateways; otherwise a foreign server could not be told why it is refused.
  * Then the dialled side sends INFO, the dialler CONNECT, INFO and PING, and the dialled side PONG. An INFO without
- * {@code gateway_nodes} is a nats-server's. A node names only regions that it has a connection with, so dead addresses
+ * {@code gateway_nodes} is a nats-server's, and {@code product_version} names the sender's release.
+ * A node names only regions that it has a connection with, so dead addresses
  * do not circulate. A region counts as connected when the node's own connection is open and some node of the cluster
  * has received the first interest of one of that region's nodes.
  *

@@ -27,7 +27,7 @@ final class RaisedHolds {
 
     /** The reply subject for an ack, or null if it needs no answer. */
     String replyTo(HoldTable.Ack ack) {
-        if (ack.returns() || ack.mark().generation() == 0) {
+        if (ack.returns()) {
             return null;
         }
         if (subscription == null) {

@@ -23,7 +23,7 @@ public sealed interface HoldAck {
             return holdNanos > boundNanos ? Long.toString(holdNanos).getBytes(ISO_8859_1) : null;
         }
 
-        /** The hold in an {@link #answer}; 0 for any other text, such as the empty answer of an earlier release. */
+        /** The hold in an {@link #answer}; 0 for any other text. */
         public static long raisedHold(String answer) {
             return answer.matches("\\d{1,18}") ? Long.parseLong(answer) : 0;
         }
@@ -40,7 +40,7 @@ public sealed interface HoldAck {
 
     /** The worker is gone, or its time is up. */
     record Return(long generation, Stage stage) implements HoldAck {
-        /** Returns a pulled message that has no hold, and so no generation. Releases before 0.5.1 ignore it. */
+        /** Returns a pulled message that has no hold, and so no generation. */
         public static final Return UNHELD = new Return(0, Stage.UNSENT);
 
         public byte[] body() {

@@ -7,15 +7,16 @@ import java.util.HexFormat;
 
 /**
  * Asks a worker's node to hold a delivery. Between nodes it stands before the message's own headers:
- * {@code NATS/1.0\r\nPenstock-Hold: <ack subject> <wait><bound><own header block>}, with 16 hex digits for each time. That
- * is still a valid block for a region of an older release. A publisher cannot store a valid mark, because the ack
+ * {@code NATS/1.0\r\nPenstock-Hold: <ack subject> <wait><bound><own header block>}, with 16 hex digits for each time.
+ * A publisher cannot store a valid mark, because the ack
  * subject contains the nanosecond at which the message is stored.
  *
- * <p>Generation and group come first, in a section of the same form. A node of 0.4.0 removes both and reads the second.
+ * <p>Generation and group come first, in a section of the same form. A single section is read too, with generation 0:
+ * 0.6.0 obeys one, so it must be removed from a leaf node's message.
  *
  * @param waitNanos how long the leader waits for an ack of this delivery
  * @param boundNanos how long the worker may keep the message
- * @param generation changes when the consumer is reset or created again; 0 if a leader may not know {@link HoldAck}
+ * @param generation changes when the consumer is reset or created again
  * @param group the {@link #groupOf hash} of the consumer's deliver group; 0 without one
  */
 public record HoldMark(String ackSubject, long waitNanos, long boundNanos, long generation, long group) {
@@ -35,14 +36,12 @@ public record HoldMark(String ackSubject, long waitNanos, long boundNanos, long 
 
     /** The ack that keeps the message with its worker. */
     public byte[] progress(long ageNanos) {
-        return generation == 0
-                ? "+WPI".getBytes(ISO_8859_1)
-                : new HoldAck.Progress(generation, ageNanos, boundNanos).body();
+        return new HoldAck.Progress(generation, ageNanos, boundNanos).body();
     }
 
     /** The ack that returns the message. */
     public byte[] nak(HoldAck.Stage stage) {
-        return generation == 0 ? "-NAK 100ms".getBytes(ISO_8859_1) : new HoldAck.Return(generation, stage).body();
+        return new HoldAck.Return(generation, stage).body();
     }
 
     private String section(long first, long second) {
@@ -51,8 +50,7 @@ public record HoldMark(String ackSubject, long waitNanos, long boundNanos, long 
     }
 
     public byte[] addTo(byte[] headers) {
-        byte[] mark = ((generation == 0 ? "" : section(generation, group)) + section(waitNanos, boundNanos))
-                .getBytes(ISO_8859_1);
+        byte[] mark = (section(generation, group) + section(waitNanos, boundNanos)).getBytes(ISO_8859_1);
         byte[] rest = headers.length == 0 ? END : headers;
         byte[] marked = Arrays.copyOf(mark, mark.length + rest.length);
         System.arraycopy(rest, 0, marked, mark.length, rest.length);

@@ -28,7 +28,7 @@ public record MessageOrigin(
         PublishRights rights,
         PublishRights subscribeRights) {
     public MessageOrigin {
-        // Older nodes do not send it.
+        // Requests that earlier releases stored in the metadata's log lack it.
         subscribeRights = subscribeRights == null ? PublishRights.ALL : subscribeRights;
     }
 

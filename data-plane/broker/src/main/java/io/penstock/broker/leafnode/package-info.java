@@ -5,8 +5,7 @@
  * the cluster that it came from. Each node announces one {@code $LDS.<id>} for an account; a link that announces it
  * back is a loop. A message from a hub never crosses a route, and one from a route never goes to a hub. A service
  * import or a domain's API starts a message anew, without either restriction. Routes carry the name of a message's
- * cluster in {@code LS+}, {@code LS-}, {@code LMSG} and {@code LHMSG}, between nodes whose INFO has
- * {@code leaf_origins}. An older node gets the summed interest and plain messages.
+ * cluster in {@code LS+}, {@code LS-}, {@code LMSG} and {@code LHMSG}.
  *
  * <p>The peer is not trusted. It cannot name another account or use management inboxes. The stored subject behind a
  * delivery's reply is dropped on system and JetStream subjects, and checked against its publish permissions. Its

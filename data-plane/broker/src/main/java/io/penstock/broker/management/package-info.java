@@ -6,7 +6,7 @@
  * {@code USERS}, {@code TRAFFIC}, {@code EVENTS} or {@code ACCESS}. For any other client the subject has no responder.
  * Its node republishes the question in the system account as {@code $SYS.MANAGE.QUESTION.<account>.<operation>}, with
  * the account's name taken from the connection, and relays the answers to the inbox. So a node answers even if it has
- * not loaded the account, and a node of 0.1.0 never hears the question. A refused login counts for an account only if
+ * not loaded the account. A refused login counts for an account only if
  * one of its keys signed the JWT.
  */
 package io.penstock.broker.management;

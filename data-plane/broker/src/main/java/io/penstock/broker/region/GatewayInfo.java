@@ -14,7 +14,7 @@ import java.nio.charset.StandardCharsets;
  * @param region empty when the sender is no gateway
  * @param lameDuck whether those who dialled the sender should move to another node
  * @param told whether the sender dialled and has sent the interest that it had then
- * @param relaysQueues whether the sender takes messages that were relayed for a queue group, as no release before 0.5.1 does
+ * @param release the sender's release, {@link #UNSTATED} or {@link #TOO_OLD}
  * @param gossip null when the sender is a nats-server, whose greeting has none
  */
 public record GatewayInfo(
@@ -26,22 +26,23 @@ public record GatewayInfo(
         boolean tlsRequired,
         boolean lameDuck,
         boolean told,
-        boolean relaysQueues,
+        String release,
         GatewayGossip gossip) {
+    /** The release of a sender that names none: 0.6.0, or 0.5.1, which greets in the same way. */
+    public static final String UNSTATED = "";
+
+    public static final String TOO_OLD = "before 0.6.0";
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     public GatewayInfo withTold(boolean value) {
         return new GatewayInfo(
-                serverId,
-                serverName,
-                version,
-                region,
-                authRequired,
-                tlsRequired,
-                lameDuck,
-                value,
-                relaysQueues,
-                gossip);
+                serverId, serverName, version, region, authRequired, tlsRequired, lameDuck, value, release, gossip);
+    }
+
+    public GatewayInfo asTooOld() {
+        return new GatewayInfo(
+                serverId, serverName, version, region, authRequired, tlsRequired, lameDuck, told, TOO_OLD, gossip);
     }
 
     /** What a caller is told before it has shown who it is. */
@@ -55,13 +56,13 @@ public record GatewayInfo(
                 tlsRequired,
                 lameDuck,
                 told,
-                relaysQueues,
+                release,
                 GatewayGossip.NONE);
     }
 
     /** Why the sender gets no gateway, for the logs of both sides; null if it gets one. */
     public String refusal() {
-        if (gossip != null && relaysQueues) {
+        if (gossip != null && !release.equals(TOO_OLD)) {
             return null;
         }
         String who = "Rejecting gateway \"" + ForeignServer.printable(region) + "\", server \""
@@ -85,7 +86,9 @@ public record GatewayInfo(
                 .put("tls_required", tlsRequired)
                 .put("ldm", lameDuck)
                 .put("interest_told", told)
-                .put("queue_relay", relaysQueues);
+                .put("product_version", release)
+                // 0.6.0 relays messages of queue groups only to a region that says this.
+                .put("queue_relay", true);
         gossip.writeTo(json);
         return ("INFO " + json + "\r\n").getBytes(StandardCharsets.UTF_8);
     }
@@ -106,7 +109,7 @@ public record GatewayInfo(
                 json.path("tls_required").asBoolean(),
                 json.path("ldm").asBoolean(),
                 json.path("interest_told").asBoolean(),
-                json.path("queue_relay").asBoolean(),
+                json.path("product_version").asText(json.path("queue_relay").asBoolean() ? UNSTATED : TOO_OLD),
                 GatewayGossip.read(json));
     }
 }

@@ -6,7 +6,7 @@ import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.QueueRelay;
 
 /**
- * Carries a message's authority over routes and gateways as the name of a queue group, which older nodes ignore. The name is
+ * Carries a message's authority over routes and gateways as the name of a queue group. The name is
  * NUL, {@code %} and a letter for the authority, in upper case if the reply subject is untrusted. A {@link Recipient} may follow that of a reply.
  * A message without a mark is a command.
  */

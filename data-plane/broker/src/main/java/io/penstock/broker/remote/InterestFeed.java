@@ -45,10 +45,10 @@ public abstract class InterestFeed {
     /** Whether the interest of this account takes this connection. */
     protected abstract boolean carries(String account);
 
-    /** An interest as the other side knows it, or null when it is not told of it. */
-    protected abstract Interest view(Interest marked);
+    /** Whether the other side is told of such an interest at all. */
+    protected abstract boolean tells(Interest interest);
 
-    /** What the other side is to know of an interest in that view. */
+    /** What the other side is to know of an interest. */
     protected abstract int weight(LocalAccount account, Interest interest);
 
     /** Gathers one change; false when there is no room for it now. */
@@ -94,9 +94,8 @@ public abstract class InterestFeed {
         flush();
     }
 
-    private boolean isTold(Interest marked) {
-        Interest interest = view(marked);
-        return interest != null && told.containsKey(interest);
+    private boolean isTold(Interest interest) {
+        return tells(interest) && told.containsKey(interest);
     }
 
     /** Compares a slice of the interest with what the other side knows. Tells and returns the changes that were missed. On the loop. */
@@ -133,9 +132,8 @@ public abstract class InterestFeed {
         };
     }
 
-    private boolean differs(Interest marked) {
-        Interest interest = view(marked);
-        return interest != null && presentWeight(interest) != told.getOrDefault(interest, 0);
+    private boolean differs(Interest interest) {
+        return tells(interest) && presentWeight(interest) != told.getOrDefault(interest, 0);
     }
 
     private int presentWeight(Interest interest) {
@@ -144,14 +142,13 @@ public abstract class InterestFeed {
     }
 
     /** Returns false if the other side already knows the present weight. */
-    private boolean tell(Interest marked) {
-        Interest interest = view(marked);
-        if (interest == null) {
+    private boolean tell(Interest interest) {
+        if (!tells(interest)) {
             return true;
         }
         int weight = presentWeight(interest);
         if (check != null) {
-            check.told(marked);
+            check.told(interest);
         }
         postponed.remove(interest);
         if (weight == told.getOrDefault(interest, 0)) {

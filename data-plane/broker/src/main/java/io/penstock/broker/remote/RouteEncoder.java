@@ -140,7 +140,7 @@ public final class RouteEncoder {
         return MessageHead.writeSizes(message.content(), message.headersLength() > 0, out, p);
     }
 
-    /** Older nodes expect a trace mark first and a relay mark last, so the authority follows the trace mark. */
+    /** Readers expect a trace mark first and a relay mark last, so the authority follows the trace mark. */
     private static int writeMarkedQueues(Envelope message, int place, byte[] out, int at) {
         int names = at + AuthorityMark.length(message);
         int end = message.choices().copyTo(out, names, place);

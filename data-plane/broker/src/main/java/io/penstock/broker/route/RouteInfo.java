@@ -29,8 +29,7 @@ import java.util.TreeSet;
  * @param accounts accounts it wants a connection of their own for
  * @param permissions what crosses its routes, for monitoring
  * @param lameDuck whether clients should go elsewhere
- * @param queueRelay whether it understands messages that another node passes on for a queue group
- * @param traces whether it continues the trace of a message
+ * @param leafUrls {@code host:port} of its leaf node listener
  * @param gateways null unless it has gateways, and so reads the lines that name a region
  */
 public record RouteInfo(
@@ -50,69 +49,16 @@ public record RouteInfo(
         CompressionMode compression,
         RoutePermissions permissions,
         boolean lameDuck,
-        boolean queueRelay,
-        boolean traces,
-        Leaves leaves,
+        List<String> leafUrls,
         GatewayGossip gateways) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Level of the protocol between nodes. */
     private static final int LEVEL = 2;
 
-    /**
-     * What a node says about leaf links.
-     *
-     * @param understood whether it reads the lines that name a cluster behind a leaf link
-     * @param urls {@code host:port} of its leaf node listener
-     */
-    public record Leaves(boolean understood, List<String> urls) {}
-
     public RouteInfo {
         clientUrls = List.copyOf(clientUrls);
         webSocketUrls = List.copyOf(webSocketUrls);
         accounts = Set.copyOf(accounts);
-    }
-
-    /** What a node of this version says. */
-    public RouteInfo(
-            NodeDescription node,
-            String host,
-            int port,
-            String gossip,
-            boolean dynamicCluster,
-            boolean authRequired,
-            boolean tlsRequired,
-            int maxPayload,
-            List<String> clientUrls,
-            List<String> webSocketUrls,
-            int poolSize,
-            int poolIndex,
-            Set<String> accounts,
-            CompressionMode compression,
-            RoutePermissions permissions,
-            boolean lameDuck,
-            List<String> leafUrls,
-            GatewayGossip gateways) {
-        this(
-                node,
-                host,
-                port,
-                gossip,
-                dynamicCluster,
-                authRequired,
-                tlsRequired,
-                maxPayload,
-                clientUrls,
-                webSocketUrls,
-                poolSize,
-                poolIndex,
-                accounts,
-                compression,
-                permissions,
-                lameDuck,
-                true,
-                true,
-                new Leaves(true, leafUrls),
-                gateways);
     }
 
     /** The same, for one connection. */
@@ -134,9 +80,7 @@ public record RouteInfo(
                 compression,
                 permissions,
                 lameDuck,
-                queueRelay,
-                traces,
-                leaves,
+                leafUrls,
                 gateways);
     }
 
@@ -159,9 +103,7 @@ public record RouteInfo(
                 compression,
                 permissions,
                 lameDuck,
-                queueRelay,
-                traces,
-                leaves,
+                leafUrls,
                 gateways);
     }
 
@@ -187,10 +129,9 @@ public record RouteInfo(
         list(json, "connect_urls", clientUrls);
         list(json, "ws_connect_urls", webSocketUrls);
         flag(json, "ldm", lameDuck);
-        flag(json, "queue_relay", queueRelay);
-        flag(json, "traces", traces);
-        flag(json, "leaf_origins", leaves.understood());
-        list(json, "leafnode_urls", leaves.urls());
+        // 0.6.0 uses these features only with a node that names them.
+        json.put("queue_relay", true).put("traces", true).put("leaf_origins", true);
+        list(json, "leafnode_urls", leafUrls);
         if (gateways != null) {
             gateways.writeTo(json);
         }
@@ -292,9 +233,7 @@ public record RouteInfo(
                 CompressionMode.of(json.path("compression").asText("")),
                 new RoutePermissions(subjects(json.path("import")), subjects(json.path("export"))),
                 json.path("ldm").asBoolean(),
-                json.path("queue_relay").asBoolean(),
-                json.path("traces").asBoolean(),
-                new Leaves(json.path("leaf_origins").asBoolean(), texts(json.path("leafnode_urls"))),
+                texts(json.path("leafnode_urls")),
                 GatewayGossip.read(json));
     }
 

@@ -17,7 +17,7 @@ import java.util.Arrays;
 /**
  * Decides where a message may go by its {@link Authority}. Allocates only for pulls, schedules, rollups and imported deliveries.
  *
- * <p>Commands are recognised by subject on the sender's node, because leaf nodes and older nodes execute whatever arrives. A
+ * <p>Commands are recognised by subject on the sender's node, because leaf nodes execute whatever arrives. A
  * new service must listen on one of the subjects listed here.
  */
 public final class AuthorityRules {

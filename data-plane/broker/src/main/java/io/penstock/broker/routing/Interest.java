@@ -7,9 +7,4 @@ package io.penstock.broker.routing;
  * @param leafCluster the cluster behind a leaf link that wants them, or null
  * @param region the other region that wants them, or null for this node
  */
-public record Interest(String account, String pattern, String queue, String leafCluster, String region) {
-    /** The same for a node that knows no leaf links. */
-    public Interest untagged() {
-        return leafCluster == null ? this : new Interest(account, pattern, queue, null, region);
-    }
-}
+public record Interest(String account, String pattern, String queue, String leafCluster, String region) {}

@@ -7,14 +7,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LocalInterest {
     private final ConcurrentHashMap<Interest, Long> counts = new ConcurrentHashMap<>();
 
-    /** The counts of all clusters behind leaf links together, by untagged interest. */
-    private final ConcurrentHashMap<Interest, Long> behindLeaves = new ConcurrentHashMap<>();
-
     /** Adds or removes subscribers. True when other nodes must be told: the first or last of a pattern, or a group's member. */
     boolean change(Interest interest, long units) {
-        if (interest.leafCluster() != null) {
-            behindLeaves.merge(interest.untagged(), units, LocalInterest::sum);
-        }
         Long count = counts.merge(interest, units, LocalInterest::sum);
         return count == null || count == units || interest.queue() != null;
     }
@@ -25,16 +19,7 @@ public final class LocalInterest {
 
     /** What others are told: 0 for nobody, 1 for any number without a group, the members of a group. */
     public int weight(Interest interest) {
-        return weight(interest, counts.getOrDefault(interest, 0L));
-    }
-
-    /** The same of untagged interest, with all that is behind leaf links. */
-    public int totalWeight(Interest interest) {
-        return weight(interest, counts.getOrDefault(interest, 0L) + behindLeaves.getOrDefault(interest, 0L));
-    }
-
-    private static int weight(Interest interest, long count) {
-        return Math.clamp(count, 0, interest.queue() == null ? 1 : LeafInterest.MAX_WEIGHT);
+        return Math.clamp(counts.getOrDefault(interest, 0L), 0, interest.queue() == null ? 1 : LeafInterest.MAX_WEIGHT);
     }
 
     public Set<Interest> all() {

@@ -148,8 +148,7 @@ public final class QueueRelay {
     }
 
     private static boolean mayRelay(Envelope message, RemoteServer candidate) {
-        // A node of an older release would give the message to its other subscribers a second time.
-        return candidate.relaysQueues() && !message.queues().contains(mark(candidate.serverName()));
+        return !message.queues().contains(mark(candidate.serverName()));
     }
 
     private static byte[] mark(String node) {

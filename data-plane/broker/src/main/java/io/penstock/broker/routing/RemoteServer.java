@@ -17,12 +17,6 @@ public interface RemoteServer {
     /** Whether messages of this origin are sent to it at all. */
     boolean takesFrom(Origin origin);
 
-    /** Whether it understands the marks of a {@link QueueRelay}. */
-    boolean relaysQueues();
-
-    /** Whether it continues the trace of a message. */
-    boolean tracesMessages();
-
     /** How a trace names the connection. */
     Peer peer();
 

@@ -103,11 +103,8 @@ final class TraceSteps {
         if (message.trace() == null) {
             return node.deliver(lane, message, place);
         }
-        boolean traces = node.tracesMessages();
-        if (traces) {
-            message.choices().addFirst(place, QueueNames.traceMark());
-        }
-        return toServer(message, node.peer(), null, traces, () -> node.deliver(lane, message, place));
+        message.choices().addFirst(place, QueueNames.traceMark());
+        return toServer(message, node.peer(), null, true, () -> node.deliver(lane, message, place));
     }
 
     /** Sends a message over a leaf link, whether it is traced or not. */

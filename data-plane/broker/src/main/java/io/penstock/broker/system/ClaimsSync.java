@@ -123,7 +123,6 @@ final class ClaimsSync implements ClusterView.Listener {
                 .toList();
     }
 
-    /** A node of an earlier release takes the digest for a sum that differs, and sends all its JWTs. */
     private void ask(String server, ClaimsDigest own, int attempts) {
         try {
             String answers = answersSubject(broker.identity().id());

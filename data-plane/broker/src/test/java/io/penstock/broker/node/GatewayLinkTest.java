@@ -162,7 +162,8 @@ class GatewayLinkTest {
                     "attempted to connect to gateway port",
                     "PING\r\n",
                     "Authorization Violation",
-                    TestingGateway.greeting("west", "u", "p").replace("\"queue_relay\":true", "\"queue_relay\":false"),
+                    TestingGateway.greeting("west", "u", "p")
+                            .replace(",\"product_version\":\"\",\"queue_relay\":true", ""),
                     "upgrade all regions to 0.6.0 first",
                     "GET / HTTP/1.1\r\n",
                     "Unknown Protocol Operation",
@@ -201,7 +202,7 @@ class GatewayLinkTest {
         try (RawClient route = new RawClient(east.clusterAddress().getPort());
                 RawClient west = TestingGateway.dial(east, "west", null, null)) {
             route.send(
-                    "CONNECT {\"name\":\"X\",\"cluster\":\"east\"}\r\nINFO {\"server_id\":\"X\",\"cluster\":\"east\",\"leaf_origins\":true}\r\n");
+                    "CONNECT {\"name\":\"X\",\"cluster\":\"east\"}\r\nINFO {\"server_id\":\"X\",\"cluster\":\"east\"}\r\n");
             route.exchange("");
             route.exchange("");
 

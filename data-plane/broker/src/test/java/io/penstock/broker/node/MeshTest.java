@@ -83,7 +83,7 @@ class MeshTest {
     static String route(String id, String name, String cluster) {
         return "CONNECT {\"name\":\"" + id + "\",\"cluster\":\"" + cluster + "\"}\r\n" + "INFO {\"server_id\":\"" + id
                 + "\",\"server_name\":\"" + name + "\",\"cluster\":\"" + cluster
-                + "\",\"host\":\"127.0.0.1\",\"port\":1}\r\nPING\r\n";
+                + "\",\"host\":\"127.0.0.1\",\"leaf_origins\":true,\"port\":1}\r\nPING\r\n";
     }
 
     @Test

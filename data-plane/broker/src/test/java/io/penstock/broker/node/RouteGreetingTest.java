@@ -53,6 +53,19 @@ class RouteGreetingTest {
         assertThat(refusal(CONNECT + CONNECT)).isEqualTo("-ERR 'Unknown Protocol Operation'");
     }
 
+    @Test
+    void refusesANodeOfTheFirstReleaseAndSaysHowToUpgrade() throws Exception {
+        assertThat(refusal(CONNECT + info("NX", "old", "'route_pool_size':3")))
+                .contains("server \"old\" runs a release before 0.6.0: upgrade all nodes to 0.6.0 first");
+    }
+
+    @Test
+    void namesTheFeaturesThatTheLastReleaseAsksFor() throws Exception {
+        try (RawClient raw = greet("")) {
+            assertThat(raw.info).contains("\"queue_relay\":true", "\"traces\":true", "\"leaf_origins\":true");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({
         "restarted, 127.0.0.1, 127.0.0.1, true",

@@ -30,7 +30,18 @@ final class TestingGateway implements AutoCloseable {
 
     private static String info(String region) {
         return new String(
-                new GatewayInfo("X", "x", "", region, false, false, false, true, true, GatewayGossip.NONE).line(),
+                new GatewayInfo(
+                                "X",
+                                "x",
+                                "",
+                                region,
+                                false,
+                                false,
+                                false,
+                                true,
+                                GatewayInfo.UNSTATED,
+                                GatewayGossip.NONE)
+                        .line(),
                 StandardCharsets.UTF_8);
     }
 

@@ -76,13 +76,13 @@ class WorkerHoldsTest {
             RawClient leader = regions.client(east, "a", "$JS.ACK.>");
             RawClient worker = regions.client(west, "a", "in");
             deliver(east.accounts().find("A"), 1, marked(1, ""));
-            deliver(east.accounts().find("A"), 2, marked(new HoldMark(ack(2), HOUR, HOUR, 0, 0), OWN));
+            deliver(east.accounts().find("A"), 2, marked(2, OWN));
             assertThat(worker.until("!\r\n")).isEqualTo("MSG job 0 " + ack(1) + " 1\r\n");
             assertThat(worker.until("!\r\n")).isEqualTo("HMSG job 0 " + ack(2) + " 18 19\r\n" + OWN);
             worker.publish(ack(1), "+ACK");
             leader.until("+ACK\r\n");
             worker.close();
-            assertThat(leader.until("-NAK")).startsWith("MSG " + ack(2));
+            assertThat(leader.until("-HOLD")).startsWith("MSG " + ack(2));
         }
     }
 

@@ -50,7 +50,7 @@ final class Announcer implements OwnStreams.Watcher {
     /**
      * Sent once a second and after each change.
      *
-     * @param recordsSupersession false while the region has a node of release 0.5
+     * @param recordsSupersession always true; 0.6.0 reads it
      */
     record Head(String region, ChangeLog.Position end, boolean recordsSupersession) {}
 

@@ -65,7 +65,6 @@ final class Follower {
     private int silentTicks;
     private boolean inSync;
     private boolean readSinceStart;
-    private boolean recordsSupersession = true;
     private volatile boolean reachable;
 
     Follower(String region, RegionCopy copy, RegionRpc rpc, GroupLoop loop, Listener listener) {
@@ -162,14 +161,8 @@ final class Follower {
         review();
     }
 
-    /** True until the region has said otherwise. */
-    boolean recordsSupersession() {
-        return recordsSupersession;
-    }
-
     void heard(Announcer.Head news) {
         head = news.end();
-        recordsSupersession = news.recordsSupersession();
         silentTicks = 0;
         review();
     }

@@ -299,11 +299,6 @@ final class OtherRegions implements Follower.Listener {
         return follower != null && follower.reachable();
     }
 
-    boolean recordsSupersession(String region) {
-        Follower follower = followers.get(region);
-        return follower != null && follower.recordsSupersession();
-    }
-
     boolean inSync(String region) {
         Follower follower = followers.get(region);
         return follower != null && follower.inSync();

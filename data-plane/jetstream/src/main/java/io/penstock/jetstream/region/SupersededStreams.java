@@ -97,7 +97,7 @@ final class SupersededStreams {
                             + "\" has not heard of that: delete it when that region is back");
                 }
                 RemoteStream slow = unawareOf(pending.account(), name);
-                if (slow != null && others.recordsSupersession(slow.region())) {
+                if (slow != null) {
                     throw OwnError.PROMOTION_ABORTED.raise("the stream has replaced " + slow.name()
                             + ", whose region \"" + slow.region() + "\" has not recorded that yet: try again");
                 }
@@ -106,7 +106,7 @@ final class SupersededStreams {
         }
     }
 
-    /** A stream that the live stream of this name has replaced and that has not recorded it, or null. One that forbids the deletion comes first. */
+    /** A stream that the live stream of this name has replaced and that has not recorded it, or null. Those of unreachable regions come first. */
     private RemoteStream unawareOf(HostedAccount account, String name) {
         StreamConfig successor = own.get(account.name(), name);
         RemoteStreams remote = account.context().remote();
@@ -116,8 +116,7 @@ final class SupersededStreams {
         return Failover.formerNames(successor).stream()
                 .flatMap(former -> remote.named(former).stream())
                 .filter(stream -> serves(stream.config()) && Promotion.outranks(successor, stream.config()))
-                .min(Comparator.comparing(
-                        stream -> others.inSync(stream.region()) && !others.recordsSupersession(stream.region())))
+                .min(Comparator.comparing(stream -> others.inSync(stream.region())))
                 .orElse(null);
     }
 

@@ -182,13 +182,6 @@ class SupersessionTest extends TestingFailover {
         assertOriginDoesNotServeFor(2_000);
     }
 
-    @Test
-    void aSuccessorIsDeletedIfItsOriginsReleaseRecordsNothing() {
-        regions.gateways.withoutSupersession = true;
-        promoteWhileWestCannotRecord();
-        east.ok("STREAM.DELETE.M", "");
-    }
-
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void anOriginWhoseRegionHadOnlyReadThePromotionOutlivesItsSuccessorsDisks(boolean eastReturnsFirst) {
