@@ -42,7 +42,7 @@ public final class StreamWriter<T> implements AutoCloseable {
     private long nextId;
     private long lastActivity;
 
-    /** Set until the stream is known to take the next subject. A node of 0.4.0 would store each retry in another stream. */
+    /** Set until the stream is known to take the next subject. */
     private boolean checkSubject = true;
 
     /** The last parsed answer for a newly stored message. Most answers differ from it only in the sequence. */

@@ -24,9 +24,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Files over the links: a file is opened by name, then read in chunks by the number it got, one chunk asked for ahead.
  *
- * <p>Request: 0 and a name opens a file; 1, its number and a size reads the next chunk. Older nodes neither
- * send nor read the size. Answer: state byte (0 there is more, 1 that
- * was all, 2 no such file, 3 failed), number, bytes.
+ * <p>Request: 0 and a name opens a file; 1, its number and a size reads the next chunk.
+ * Answer: state byte (0 there is more, 1 that was all, 2 no such file, 3 failed), number, bytes.
  */
 final class FileChannel {
     private static final Logger LOG = LoggerFactory.getLogger(FileChannel.class);
@@ -109,7 +108,7 @@ final class FileChannel {
             } else {
                 ByteBuffer fields = ByteBuffer.wrap(asked).position(1);
                 number = fields.getLong();
-                bytes = fields.hasRemaining() ? Math.clamp(fields.getInt(), CHUNK_BYTES, MAX_CHUNK_BYTES) : bytes;
+                bytes = Math.clamp(fields.getInt(), CHUNK_BYTES, MAX_CHUNK_BYTES);
             }
             request.reply(chunk(number, bytes));
         } catch (NoSuchFileException e) {

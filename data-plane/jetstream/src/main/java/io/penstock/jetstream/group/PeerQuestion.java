@@ -91,8 +91,7 @@ public record PeerQuestion(Kind kind, String group, long stream, long number, St
     /** @throws IllegalArgumentException when the kind is unknown */
     public static PeerQuestion decode(byte[] request) {
         ByteReader in = new ByteReader(request);
-        return new PeerQuestion(
-                Kind.of(in.u8()), in.text(), in.varint(), in.varint(), in.hasMore() ? in.text() : "", in);
+        return new PeerQuestion(Kind.of(in.u8()), in.text(), in.varint(), in.varint(), in.text(), in);
     }
 
     /** The answer of a node that cannot give one. */

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 public interface ClientPauses {
     ClientPauses NONE = new ClientPauses() {};
 
-    /** Begins a name that stands for an account's API requests. It names no group, so older nodes pause nothing for it. */
+    /** Begins a name that stands for an account's API requests. No group has such a name. */
     String REQUESTS = "/requests/";
 
     /** The name under which one queue pauses and releases the API requests of its account. */

@@ -85,7 +85,7 @@ public final class GroupRegistry implements PeerRequests {
         if (node != null) {
             return node;
         }
-        // A leader below cluster version 12 does not announce itself.
+        // A replica can know a new leader before its announcement arrives.
         HostedGroup replica = replicated.get(group);
         String followed = replica == null ? "" : replica.log().leader();
         return followed.isEmpty() ? self : followed;

@@ -9,7 +9,7 @@
  * changes as the move ends.
  *
  * <p>After a move, the target holds a direct publish until its forwarded copy arrives or the source has caught up. With
- * gateways a publish reaches only one leader, so the hold lasts until the source has finished forwarding, as it does
- * with a source of an older release. A hold also ends when the source is silent for 3.5 s, and after 30 s.
+ * gateways a publish reaches only one leader, so the hold lasts until the source has finished forwarding.
+ * A hold also ends when the source is silent for 3.5 s, and after 30 s.
  */
 package io.penstock.jetstream.move;

@@ -13,8 +13,7 @@ import java.util.List;
 /**
  * One purge in the log; see {@link StreamStore#purge}.
  *
- * @param from nothing below this sequence matches, or 0. It only shortens the search, so a node of the previous release,
- *     which does not read it, reaches the same state
+ * @param from nothing below this sequence matches, or 0. It only shortens the search
  */
 public record PurgeRecord(SubjectFilter filter, long below, long keep, long from) {
 

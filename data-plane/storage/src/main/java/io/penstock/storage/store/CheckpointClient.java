@@ -24,10 +24,7 @@ final class CheckpointClient {
 
     /** All streams of the source. */
     List<CheckpointSummary> list() throws IOException {
-        byte[] encoded = readIfPresent(CheckpointServer.LIST);
-        if (encoded == null) {
-            return listFromManifest();
-        }
+        byte[] encoded = read(CheckpointServer.LIST);
         List<CheckpointSummary> streams = new ArrayList<>();
         for (ByteReader in = new ByteReader(encoded); in.hasMore(); ) {
             streams.add(CheckpointSummary.decode(in));

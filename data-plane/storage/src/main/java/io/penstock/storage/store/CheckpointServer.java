@@ -36,8 +36,6 @@ import java.util.function.Supplier;
  * STREAM/SEGMENT:LENGTH.crc     the checksum of the file
  * STREAM/SEGMENT.verdict        one byte, after verifying the segment
  * </pre>
- *
- * <p>A node below link version 4 serves only segments, their indexes, checksums and verdicts, and {@link #manifests}.
  */
 final class CheckpointServer {
     static final String LIST = "streams.list";

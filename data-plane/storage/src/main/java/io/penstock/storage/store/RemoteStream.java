@@ -1,10 +1,7 @@
 package io.penstock.storage.store;
 
 import io.penstock.storage.DamagedCopyException;
-import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.codec.Bytes;
-import io.penstock.storage.disk.DiskFile;
-import io.penstock.storage.disk.DiskStreams;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
@@ -30,20 +27,17 @@ final class RemoteStream {
     private final CheckpointClient client;
     private final String name;
     private final Manifest manifest;
-    private final Path scratch;
     private final NavigableMap<Long, Manifest.BlockEntry> byLast = new TreeMap<>();
     private SegmentLayout cached;
 
     /** The outline of the cached segment, if that is hollow. */
     private Outline cachedOutline;
 
-    /** @param scratch a directory for temporary files */
-    RemoteStream(StoreContext context, CheckpointClient client, String name, Manifest manifest, Path scratch) {
+    RemoteStream(StoreContext context, CheckpointClient client, String name, Manifest manifest) {
         this.context = context;
         this.client = client;
         this.name = name;
         this.manifest = manifest;
-        this.scratch = scratch;
         manifest.blocks().stream().filter(block -> block.live() > 0).forEach(block -> byLast.put(block.last(), block));
     }
 
@@ -188,7 +182,7 @@ final class RemoteStream {
     /** A segment's header and its bytes between two positions. What is damaged at the source may come as zeros. */
     byte[] read(Manifest.BlockEntry block, int from, int to) throws IOException {
         byte[] bytes = new byte[RecordFormat.FILE_HEADER + to - from];
-        try (InputStream in = openRange(block, from, to)) {
+        try (InputStream in = client.open(fileOf(block) + ":" + from + ":" + to + CheckpointServer.RANGE)) {
             in.readNBytes(bytes, 0, bytes.length);
         } catch (IOException e) {
             if (verdict(block) == CheckpointServer.SOUND) {
@@ -199,21 +193,6 @@ final class RemoteStream {
             Arrays.fill(bytes, (byte) 0);
         }
         return bytes;
-    }
-
-    private InputStream openRange(Manifest.BlockEntry block, int from, int to) throws IOException {
-        try {
-            return client.open(fileOf(block) + ":" + from + ":" + to + CheckpointServer.RANGE);
-        } catch (NoSuchFileException e) {
-            // An older node serves whole files only.
-            Path copy = scratch.resolve("scratch" + (block.isPacked() ? SegmentFiles.PACKED : SegmentFiles.PLAIN));
-            try (InputStream in = client.open(fileOf(block));
-                    DiskFile out = context.disk.open(copy)) {
-                out.truncate(0);
-                in.transferTo(DiskStreams.output(out));
-            }
-            return CheckpointServer.range(SegmentFiles.openRead(context.disk, copy, new StorageMetrics()), from, to);
-        }
     }
 
     /** Has the source verify a segment, so that it finds damage too. */

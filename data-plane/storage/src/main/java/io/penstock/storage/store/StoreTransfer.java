@@ -149,7 +149,7 @@ public final class StoreTransfer {
     }
 
     /** Removes the segments that the source has deleted, of all streams, since one may hold the room that another needs. */
-    private void makeRoom(Source source, Path scratch) throws IOException {
+    private void makeRoom(Source source, Path incoming) throws IOException {
         Set<Long> deleted = source.deletedStreams();
         CheckpointClient client = new CheckpointClient(source);
         Map<String, Long> applied = new HashMap<>();
@@ -167,12 +167,12 @@ public final class StoreTransfer {
             } else if (applied.getOrDefault(name, 0L) > own.appliedIndex()) {
                 Manifest later = client.manifest(name);
                 if (later != null) {
-                    segments.removeDeletedIn(new RemoteStream(context, client, name, later, scratch));
+                    segments.removeDeletedIn(new RemoteStream(context, client, name, later));
                 }
             }
         }
         for (String name : applied.keySet()) {
-            dropDeleted(client, name, scratch);
+            dropDeleted(client, name, incoming);
         }
     }
 
@@ -181,7 +181,7 @@ public final class StoreTransfer {
         StagedStream staged = new StagedStream(context, root, incoming, name);
         Manifest later = staged.resume(Purpose.CATCH_UP) ? client.manifest(name) : null;
         if (later != null) {
-            RemoteStream remote = new RemoteStream(context, client, name, later, staged.scratch());
+            RemoteStream remote = new RemoteStream(context, client, name, later);
             for (Manifest.BlockEntry block : staged.blocks()) {
                 if (remote.countLive(block.base(), block.last()) == 0) {
                     staged.drop(block);
@@ -225,8 +225,7 @@ public final class StoreTransfer {
     private void markUnreadableAtSource(CheckpointClient source, Set<String> copied) throws IOException {
         for (Path path : directory.streamDirectories()) {
             String name = server.nameOf(path);
-            byte[] unreadable = copied.contains(name) ? null : source.readIfPresent(name + CheckpointServer.UNREADABLE);
-            if (unreadable != null && unreadable[0] == 1) {
+            if (!copied.contains(name) && source.read(name + CheckpointServer.UNREADABLE)[0] == 1) {
                 StoreFiles.markDiverged(context, path);
             }
         }

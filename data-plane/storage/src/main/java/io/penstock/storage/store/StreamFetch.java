@@ -87,7 +87,7 @@ final class StreamFetch {
                 staged.delete();
                 return false;
             }
-            remote = new RemoteStream(context, attempt.client, name, manifest, staged.scratch());
+            remote = new RemoteStream(context, attempt.client, name, manifest);
             round = attempt.round + pass;
             if (!begun) {
                 linkOwnSegments();
@@ -108,9 +108,8 @@ final class StreamFetch {
     }
 
     private boolean reachCheckpoint(int pass) throws IOException {
-        // An older source does not say whether it has erased messages.
-        byte[] erased = attempt.client.readIfPresent(name + CheckpointServer.ERASED);
-        if (erased != null && erased[0] == 1) {
+        boolean erased = attempt.client.read(name + CheckpointServer.ERASED)[0] == 1;
+        if (erased) {
             SegmentFiles.mark(context.disk, staged.directory().resolve(SegmentFiles.ERASED), context.events);
         }
         long hollowEnd = remote.hollowEnd();
@@ -120,7 +119,7 @@ final class StreamFetch {
             if (block.hollow() ? block.last() > hollowEnd : block.last() <= hollowEnd && !staged.isLink(block)) {
                 staged.drop(block);
             } else {
-                applyDeletes(block, erased == null || erased[0] == 1);
+                applyDeletes(block, erased);
             }
         }
         if (hasMessagesBeyondSource() || !sharesHistory()) {

@@ -13,7 +13,6 @@ import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.file.TestingUploader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,14 +121,6 @@ class IncrementalCopyTest {
             onRequest = (file, path) -> {
                 if ((file.endsWith(".range") ? left.decrementAndGet() : left.get()) < 0) {
                     throw new IOException("the link is down");
-                }
-            };
-        }
-
-        void serveAsTheRelease() {
-            onRequest = (file, path) -> {
-                if (!file.matches(".*[.](seg|sg2|idx|crc|verdict)")) {
-                    throw new NoSuchFileException(file);
                 }
             };
         }
@@ -535,9 +526,6 @@ class IncrementalCopyTest {
         TestingUploader uploader = seed % 2 == 0 ? new TestingUploader() : null;
         Replica source = new Replica(4096 + random.nextInt(4000), random.nextBoolean(), uploader);
         Replica target = new Replica(4096 + random.nextInt(4000), random.nextBoolean(), uploader);
-        if (seed % 4 == 3) {
-            source.serveAsTheRelease();
-        }
         for (long index = 1; index < 12; index += 3) {
             change(random, index, source, target);
             change(random, index + 1, source);

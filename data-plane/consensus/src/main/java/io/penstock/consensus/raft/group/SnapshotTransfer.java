@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class SnapshotTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfer.class);
 
-    /** Prefix of the file names by which a target reports its progress. An older source has no such file. */
+    /** Prefix of the file names by which a target reports its progress. */
     private static final String PROGRESS = ".progress/";
 
     private static final long REPORT_NANOS = 500_000_000L;

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
  * runs twice. Owned by the control loop.
  *
  * <p>A request that changes something gets 10008 once it is 1.5 s old, because its client may have timed out and gone
- * on. Nothing is taken over while a node has a link version below 4. A request that was interrupted after it began, such
+ * on. A request that was interrupted after it began, such
  * as a sliced purge, gets 10008.
  *
  * <p>For 5 s after a node is lost, it may have run any kept request. Only {@link RepeatableRequests} that arrived from

@@ -81,7 +81,7 @@ final class BucketReaders {
         }
         PublishRights rights = origin.rights();
         String both = tokens(call, stream, name);
-        // The requests of mirrors and sources come without rights, as do deletes through a node of 0.4.0.
+        // The requests of mirrors and sources come without rights.
         return !rights.equals(PublishRights.NONE)
                 && !rights.allows("$JS.ACK." + both + ".1.1.1.1.1")
                 && !rights.allows("$JS.API.CONSUMER.DURABLE.CREATE." + both)

@@ -63,11 +63,7 @@ final class Node {
         this.presence = presence;
         this.capacity = load == null ? 1 : Math.max(1, load.capacity());
         this.maxFile = load == null ? 0 : load.maxFile();
-        if (load != null && load.disk() > 0) {
-            this.disk = load.disk();
-        } else {
-            this.disk = capacity < maxFile ? capacity : QuotaKey.MAX_AMOUNT;
-        }
+        this.disk = load == null ? QuotaKey.MAX_AMOUNT : Math.max(1, load.disk());
         this.loops = load == null
                 ? new double[0]
                 : load.loops().stream().mapToDouble(busy -> busy).toArray();

@@ -30,13 +30,4 @@ public enum Ailment {
     public boolean resigns() {
         return this != NONE && this != SLOW_DISK;
     }
-
-    /** The nearest ailment whose name 0.5 can read. */
-    Ailment inOlderReleases() {
-        return switch (this) {
-            case STALLS -> LOOP_HANGS;
-            case LINK_CUT -> NONE;
-            default -> this;
-        };
-    }
 }

@@ -11,8 +11,8 @@ import java.util.TreeSet;
  * @param avoided whether it is or lately was worse off than its peers, so that it should not lead
  * @param waitMillis the longest wait for its disk or a loop in about the last second
  * @param load bytes a second that it asks of its disk
- * @param stallMillis as in {@link Vitals}; 0 from a node of 0.5
- * @param hears the nodes whose links are up and not quiet; empty from a node of 0.5
+ * @param stallMillis as in {@link Vitals}
+ * @param hears the nodes whose links are up and not quiet
  * @param diskFull whether its disk is at its reserve; false from a node of 0.6
  */
 record HealthReport(
@@ -44,11 +44,12 @@ record HealthReport(
 
     byte[] encode() {
         ByteWriter out = new ByteWriter(96)
-                .text(ailment.inOlderReleases().name())
+                .text(ailment.name())
                 .varint(avoided ? 1 : 0)
                 .varint(waitMillis)
                 .varint(probeMillis)
                 .varint(load)
+                // 0.6.0 reads the ailment twice.
                 .text(ailment.name())
                 .varint(stallMillis)
                 .varint(hears.size());
@@ -63,26 +64,13 @@ record HealthReport(
         long waitMillis = in.varint();
         long probeMillis = in.varint();
         long load = in.varint();
-        long stallMillis = 0;
+        var _ = in.text();
+        long stallMillis = in.varint();
         Set<String> hears = new TreeSet<>();
-        if (in.hasMore()) {
-            ailment = named(in.text(), ailment);
-            stallMillis = in.varint();
-            for (long left = in.varint(); left > 0; left--) {
-                hears.add(in.text());
-            }
+        for (long left = in.varint(); left > 0; left--) {
+            hears.add(in.text());
         }
         boolean diskFull = in.hasMore() && in.varint() != 0;
         return new HealthReport(ailment, avoided, waitMillis, probeMillis, load, stallMillis, hears, diskFull);
-    }
-
-    /** A later release may know more ailments. */
-    private static Ailment named(String name, Ailment otherwise) {
-        for (Ailment known : Ailment.values()) {
-            if (known.name().equals(name)) {
-                return known;
-            }
-        }
-        return otherwise;
     }
 }

@@ -27,8 +27,7 @@ final class FreePlanPlacement {
     }
 
     /**
-     * Marks the candidates that free accounts have filled too far for so many bytes. A node of an older release reports no
-     * figures, and is not marked.
+     * Marks the candidates that free accounts have filled too far for so many bytes.
      *
      * @param group where the stream is now, empty for a new one
      */

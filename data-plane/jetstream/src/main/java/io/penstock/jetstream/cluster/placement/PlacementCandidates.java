@@ -1,6 +1,5 @@
 package io.penstock.jetstream.cluster.placement;
 
-import io.penstock.jetstream.account.FreePlanUse;
 import io.penstock.jetstream.account.PlanRoom;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
@@ -107,8 +106,8 @@ public final class PlacementCandidates {
             if (status == null) {
                 continue;
             }
-            FreePlanUse free = status.freePlan(memory);
-            long room = (memory ? status.memoryCapacity() : status.capacity()) - (free == null ? 0 : free.used());
+            long room = (memory ? status.memoryCapacity() : status.capacity())
+                    - status.freePlan(memory).used();
             // The running totals include free accounts, so the streams are walked only when the totals leave no room.
             if (bytes > room - reserved(node, memory)
                     && (!plans.inUse() || bytes > room - reservedByPaying(node, memory))) {

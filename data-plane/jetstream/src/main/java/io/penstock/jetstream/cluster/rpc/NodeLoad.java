@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param capacity bytes that its streams can fill: {@code max_file}, or less if the disk has less room
  * @param maxFile bytes that its streams may reserve
- * @param disk bytes that its streams could fill without {@code max_file}; 0 from an older release
+ * @param disk bytes that its streams could fill without {@code max_file}
  * @param loops the share of time, from 0 to 1, that each group loop was busy since the previous report
  * @param groups its replicas; each solo log is listed under the name of the node's solo group
  */

@@ -19,9 +19,8 @@ import java.util.Map;
  * @param groups what is in each group led there, by its name in the metadata
  * @param led groups led there
  * @param leader who leads the metadata as far as it knows, empty when it knows of nobody
- * @param loops its group loops; 0 from a release that has one loop
+ * @param loops its group loops
  * @param memoryBound accounts that hold their share of its memory
- * @param freePlanFiles null from an older release, as is {@code freePlanMemory}
  */
 public record NodeStatus(
         @JsonProperty("name") String name,
@@ -103,7 +102,7 @@ public record NodeStatus(
         leader = leader == null ? "" : leader;
     }
 
-    /** What accounts on a free plan may store there, and do; null from an older release. */
+    /** What accounts on a free plan may store there, and do. */
     public FreePlanUse freePlan(boolean memory) {
         return memory ? freePlanMemory : freePlanFiles;
     }

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A request from one node to another. Field names are the wire format, which nodes of earlier releases read too;
- * {@link Verb} has the name and the link version of each.
+ * A request from one node to another. Field names are the wire format, which nodes of the last release read too;
+ * {@link Verb} has the name of each.
  *
  * @param <R> the reply
  */
@@ -154,7 +154,7 @@ public sealed interface PeerRequest<R> {
     /** A stream has arrived in the group it moves to. */
     record Moved(String account, String stream, long generation, long version) implements Notice {}
 
-    /** Offers the metadata leader a stream that the sender had before it joined. Release 0.5 sends no {@code created}. */
+    /** Offers the metadata leader a stream that the sender had before it joined. */
     record Adopt(String account, StreamConfig config, long created) implements PeerRequest<AdoptReply> {}
 
     /** Both fields are null when the receiver does not lead the metadata. */

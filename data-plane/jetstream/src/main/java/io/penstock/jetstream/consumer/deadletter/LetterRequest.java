@@ -114,7 +114,7 @@ public sealed interface LetterRequest {
                         in.varint(),
                         (int) in.varint(),
                         in.bool());
-            case 'D' -> new Delete(Selection.read(in), in.hasMore() ? in.text() : "");
+            case 'D' -> new Delete(Selection.read(in), in.text());
             case 'F' -> new ForFailover(in.block());
             case 'O' -> new Routes(in.latin(), in.text());
             default -> null;

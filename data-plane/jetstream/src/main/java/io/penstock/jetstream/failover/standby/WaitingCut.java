@@ -10,8 +10,7 @@ import java.util.stream.Stream;
  * A staged cut in which the origin has handed messages over to other streams.
  *
  * @param mark equal in two cuts of a standby if its origin handed nothing over between them
- * @param receivers the standbys that must have those messages first. A node of cluster version 13 names none while it waits
- *     for redriven jobs
+ * @param receivers the standbys that must have those messages first
  * @param redriven whether its consumers have redriven jobs that the last cut lacks. These are no messages of the stream, so
  *     only a commit keeps them
  */
@@ -37,6 +36,6 @@ record WaitingCut(long mark, List<String> receivers, boolean redriven) {
         }
         ByteReader in = new ByteReader(reply.body());
         return new WaitingCut(
-                in.int64(), Stream.generate(in::text).limit(in.varint()).toList(), in.hasMore() && in.bool());
+                in.int64(), Stream.generate(in::text).limit(in.varint()).toList(), in.bool());
     }
 }

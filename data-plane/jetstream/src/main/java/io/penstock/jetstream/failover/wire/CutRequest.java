@@ -25,7 +25,7 @@ public record CutRequest(
         boolean urgent,
         long deletions,
         long receivers) {
-    /** The deletions of a standby that has no cut yet, and both counts of one of cluster version 12. */
+    /** The deletions of a standby that has no cut yet. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
     /** A request waits so long for a new message. Other changes are answered at its end. */
@@ -50,7 +50,7 @@ public record CutRequest(
                 in.varint(),
                 in.bool(),
                 in.bool(),
-                in.hasMore() ? in.varint() : UNKNOWN,
-                in.hasMore() ? in.varint() : UNKNOWN);
+                in.varint(),
+                in.varint());
     }
 }

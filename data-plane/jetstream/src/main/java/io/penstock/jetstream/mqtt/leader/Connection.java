@@ -48,20 +48,20 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
                     && ownsSession()
                     && state().isRepeat(request.serial(), packetId)) {
                 // A refusal would tell the client that a stored message is missing.
-                queue.propose(record, repeated -> reply.accept(published(repeated, packetId, message.subject())));
+                queue.propose(record, repeated -> reply.accept(published(repeated, packetId)));
             } else {
-                reply.accept(published(outcome, packetId, message.subject()));
+                reply.accept(published(outcome, packetId));
             }
         });
     }
 
-    private Reply published(MqttOutcome outcome, int packetId, String subject) {
+    private Reply published(MqttOutcome outcome, int packetId) {
         if (!(outcome instanceof MqttOutcome.Published(long sequence, boolean duplicate))) {
             return Replies.of(outcome, "the MQTT queue refused the message");
         }
         String messageId = packetId == 0 ? null : "mqtt-" + Long.toHexString(queue.id()) + "-" + sequence;
-        return new Reply.Published(
-                new Queued(packetId != 0 && duplicate, messageId, queue.hasStream(subject), sequence));
+        // The connection's node looks for the tenant's stream itself.
+        return new Reply.Published(new Queued(packetId != 0 && duplicate, messageId, false, sequence));
     }
 
     void release(int packetId, Consumer<Reply> reply) {

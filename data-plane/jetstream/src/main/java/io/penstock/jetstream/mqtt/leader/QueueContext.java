@@ -5,8 +5,6 @@ import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.LimitErrors;
-import io.penstock.jetstream.assignment.Assignments;
-import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
@@ -22,7 +20,6 @@ import io.penstock.jetstream.state.mqtt.MqttSessionState;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.jetstream.stream.StreamWriter;
-import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
@@ -95,14 +92,6 @@ final class QueueContext {
     /** Tells this queue from those of other accounts and domains. A move keeps it. */
     long id() {
         return stream.machine().created() * 31 + account().name().hashCode();
-    }
-
-    /** Whether a stream of this cluster acknowledges the subject. Only nodes of the previous release use it. */
-    boolean hasStream(String subject) {
-        Assignments cluster = stream.group().assignments();
-        StreamAssignment taking =
-                cluster == null ? null : cluster.taking(account().name(), Subjects.toUtf8(subject));
-        return taking != null && !taking.config().noAck();
     }
 
     /** Why a new session, subscription or large will of this size is refused; null when it fits. */

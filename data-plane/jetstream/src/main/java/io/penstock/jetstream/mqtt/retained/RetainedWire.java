@@ -17,10 +17,7 @@ final class RetainedWire {
     /** Followed by a pattern and a cursor. The reply is a page, or empty if the store cannot be read. */
     static final int READ = 3;
 
-    /**
-     * These follow the cursor of a READ, with the number of a delay. A leader of release 0.3.0 ignores them, and answers
-     * the read.
-     */
+    /** These follow the cursor of a READ, with the number of a delay. */
     static final int BEGIN_DELAY = 1;
 
     static final int END_DELAY = 2;

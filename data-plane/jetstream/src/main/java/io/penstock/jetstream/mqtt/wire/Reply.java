@@ -7,7 +7,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.List;
 
-/** The leader's answer to a {@link Request}. Release 0.3 neither writes nor reads the optional last fields. */
+/** The leader's answer to a {@link Request}. */
 public sealed interface Reply {
     /** @param changedFrom after a change of subscriptions, the first sequence to which it applies if known; else 0 */
     record Done(long changedFrom) implements Reply {}

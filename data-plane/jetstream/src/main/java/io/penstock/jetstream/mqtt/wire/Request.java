@@ -87,7 +87,6 @@ public sealed interface Request {
         return new ByteWriter(48 + messageBytes).u8(type).varint(connection());
     }
 
-    /** The user's key comes last, because nodes of release 0.3.0 neither send nor read it. */
     private static Connect decodeConnect(long connection, ByteReader in) {
         String clientId = in.text();
         boolean cleanStart = in.bool();
@@ -95,7 +94,7 @@ public sealed interface Request {
         int window = (int) in.varint();
         Will will = Fields.will(in);
         int maxSessions = (int) in.varint();
-        String userKey = in.hasMore() ? in.text() : "";
+        String userKey = in.text();
         return new Connect(
                 connection, new Attach(clientId, cleanStart, expirySeconds, window, will, userKey), maxSessions);
     }

@@ -10,8 +10,8 @@ import java.util.Map;
  * The direct publishes that a move's target has stored and that its source may still forward. A new leader recognises
  * duplicates by them. The state follows the log, and no checkpoint saves it.
  *
- * <p>A change is the body of an {@code UNFENCE} record: version 0, a step, and a publish's hash. Older nodes read only
- * the version, which lifts no fence. A record without a step ends the tracking.
+ * <p>A change is the body of an {@code UNFENCE} record: version 0, a step, and a publish's hash.
+ * That version lifts no fence. A record without a step ends the tracking.
  */
 public final class MoveArrival {
 

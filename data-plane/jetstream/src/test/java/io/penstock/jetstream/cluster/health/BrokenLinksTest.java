@@ -56,10 +56,10 @@ class BrokenLinksTest {
     }
 
     @Test
-    void anOlderPeerThatNamesNobodyIsNeitherCutNorAWitness() {
-        Map<String, Set<String>> older = Map.of("b", Set.of(), "c", Set.of("a", "b"));
-        cut(100, older);
-        assertThat(cut(9_000, older)).isEmpty();
+    void aPeerThatHasNamedNobodyIsNeitherCutNorAWitness() {
+        Map<String, Set<String>> silent = Map.of("b", Set.of(), "c", Set.of("a", "b"));
+        cut(100, silent);
+        assertThat(cut(9_000, silent)).isEmpty();
 
         cut(9_100, Map.of("c", Set.of()));
         assertThat(cut(19_000, Map.of("c", Set.of()))).isEmpty();
