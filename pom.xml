@@ -108,6 +108,7 @@
     <compiler-plugin.version>3.16.0</compiler-plugin.version>
     <dependency-plugin.version>3.11.0</dependency-plugin.version>
     <errorprone.version>2.52.0</errorprone.version>
+    <enforcer-plugin.version>3.8.0</enforcer-plugin.version>
     <jar-plugin.version>3.5.1</jar-plugin.version>
     <javadoc-plugin.version>3.12.0</javadoc-plugin.version>
     <exec-plugin.version>3.8.1</exec-plugin.version>

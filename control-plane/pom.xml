@@ -216,7 +216,7 @@
           <include>openapi.json</include>
         </includes>
       </resource>
-      <!-- The console's build, when there is one: this build never runs npm. -->
+      <!-- This build never runs npm. Only packaging needs the console, so tests run without Node.js. -->
       <resource>
         <directory>../web-console/dist</directory>
         <targetPath>console</targetPath>
@@ -232,6 +232,30 @@
       </testResource>
     </testResources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>${enforcer-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>console</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireFilesExist>
+                  <files>
+                    <file>${project.basedir}/../web-console/dist/index.html</file>
+                  </files>
+                  <message>The web console is not built, and the control plane contains it. Run ./penstock build first.</message>
+                </requireFilesExist>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>io.quarkus</groupId>
         <artifactId>quarkus-maven-plugin</artifactId>

@@ -28,8 +28,8 @@ build_release() {
   mkdir -p "$home"
   # Modules depend on each other's test jars. Without the test sources these are empty and quick to build.
   git -C "$ROOT" archive "$1" | tar -x -C "$home" --exclude='*/src/test'
-  # Not `install`: that would replace this checkout's artifacts in the local repository.
-  (cd "$home" && PENSTOCK_AOT=off "$MAVEN" -B -q -Dquick -DskipTests -pl "$2" -am package) >&2 ||
+  # Not `install`: that would replace this checkout's artifacts in the local repository. The enforcer would ask for the console.
+  (cd "$home" && PENSTOCK_AOT=off "$MAVEN" -B -q -Dquick -DskipTests -Denforcer.skip -pl "$2" -am package) >&2 ||
     die "release $1 does not build"
   printf '%s\n' "$2" >"$home/.modules"
 }
