@@ -7,7 +7,9 @@ import io.penstock.jetstream.quota.Count;
 import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -98,14 +100,17 @@ public final class AccountQuotas {
         quotas.values().forEach(Quota::reclaim);
     }
 
-    /** Takes a place for one more consumer of a stream. */
-    public void addConsumer(StreamConfig stream, Consumer<Reservation> granted, Consumer<ApiError> refused) {
+    /** Takes a place for one more consumer of a stream. A resuming watcher gets one up to twice the limit. */
+    public void addConsumer(
+            StreamConfig stream, ConsumerConfig consumer, Consumer<Reservation> granted, Consumer<ApiError> refused) {
         Reservation reservation = new Reservation();
+        QuotaKey key = QuotaKey.consumers(limits.get(), stream);
         take(
                 reservation,
                 stream,
-                QuotaKey.consumers(limits.get(), stream),
+                key,
                 1,
+                ConsumerRules.isResumingWatcher(consumer),
                 () -> granted.accept(reservation),
                 refused);
     }
@@ -170,12 +175,23 @@ public final class AccountQuotas {
             long amount,
             Runnable granted,
             Consumer<ApiError> refused) {
+        take(reservation, stream, key, amount, false, granted, refused);
+    }
+
+    private void take(
+            Reservation reservation,
+            StreamConfig stream,
+            QuotaKey key,
+            long amount,
+            boolean overdraws,
+            Runnable granted,
+            Consumer<ApiError> refused) {
         if (amount <= 0 || key.limit(limits.get()) < 0) {
             granted.run();
             return;
         }
         Quota quota = of(key);
-        quota.take(amount, fits -> {
+        quota.take(amount, overdraws, fits -> {
             if (fits) {
                 quota.hold(amount);
                 reservation.releases.add(() -> quota.hold(-amount));

@@ -6,6 +6,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerCopy;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -111,15 +112,16 @@ public final class Snapshots {
 
     /**
      * A restored failover mirror copies its origin's consumers again. Restored ones would pass for its own. A promoted one's
-     * readers would pass for workers.
+     * readers would pass for workers. Resuming watchers may be above the limit that a restore checks, and their clients
+     * create them again.
      */
     private static Collection<ConsumerState> saved(StreamMachine machine, Collection<ConsumerState> all) {
         StreamRole role = StreamRole.of(machine.config());
-        return role.isStandby() || role.isPromoted()
-                ? all.stream()
-                        .filter(consumer ->
-                                !consumer.isMirrorReader() && !ConsumerCopy.waits(machine.config(), consumer))
-                        .toList()
-                : all;
+        boolean copies = role.isStandby() || role.isPromoted();
+        return all.stream()
+                .filter(consumer -> !ConsumerRules.isResumingWatcher(consumer.config()))
+                .filter(consumer ->
+                        !copies || (!consumer.isMirrorReader() && !ConsumerCopy.waits(machine.config(), consumer)))
+                .toList();
     }
 }

@@ -36,7 +36,6 @@ final class InactivityTimers {
 
     private static final long PULL_GRACE_NANOS = 5_000_000_000L;
     private static final int CHECKED_PER_EVICTION = 2_048;
-    private static final int DELETED_PER_EVICTION = 64;
 
     private final class Countdown implements Registrations.Registration, Runnable {
         private final String name;
@@ -125,12 +124,10 @@ final class InactivityTimers {
             return false;
         }
         int checks = Math.min(readers.size(), CHECKED_PER_EVICTION);
-        for (int i = 0; i < checks && evicted.size() < DELETED_PER_EVICTION; i++) {
+        for (int i = 0; i < checks && evicted.size() < LedConsumers.MOST_EVICTED; i++) {
             Countdown countdown = countdowns.get(readers.removeFirst());
             if (isAbandoned(countdown)) {
                 evicted.add(countdown.name);
-                context.slots()
-                        .evicted(context.machine().consumer(countdown.name).config());
                 delete(countdown);
             } else {
                 readers.add(countdown.name);
@@ -172,10 +169,6 @@ final class InactivityTimers {
 
     int evicted() {
         return evicted.size();
-    }
-
-    boolean isEvicted(String name) {
-        return evicted.contains(name);
     }
 
     /** A request or an acknowledgement came. */

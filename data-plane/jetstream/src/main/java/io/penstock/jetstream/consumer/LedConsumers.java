@@ -8,7 +8,6 @@ import io.penstock.jetstream.consumer.ack.AckSubject;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
-import io.penstock.jetstream.consumer.context.ReservedSlots;
 import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
@@ -40,6 +39,9 @@ import java.util.stream.Stream;
  * the loop.
  */
 public final class LedConsumers implements StreamEvents {
+    /** Bounds the work of one eviction. It covers the old consumers that resumed watchers leave above a limit of 1,000. */
+    public static final int MOST_EVICTED = 1_024;
+
     /** So many consumers of a stream may be active though the account is out of memory: it must be able to drain it. */
     private static final int ACTIVE_WITHOUT_MEMORY = 4;
 
@@ -69,8 +71,7 @@ public final class LedConsumers implements StreamEvents {
             BooleanSupplier moving,
             PromotionCheck check) {
         this.standby = new Standby(account, machine, check);
-        ReservedSlots slots = new ReservedSlots(group.context().loop(), this::countWithoutEvicted);
-        this.context = new ConsumerContext(group, account, machine, slots, moving, standby::handingOver);
+        this.context = new ConsumerContext(group, account, machine, moving, standby::handingOver);
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
@@ -199,23 +200,18 @@ public final class LedConsumers implements StreamEvents {
         CopyConsumers.ofExternalCopy(context, name).forEach(check.andThen(one -> inactivity.expire(one.name())));
     }
 
-    /** The slots that the stream takes under a pooled limit. Evicted consumers take none. */
-    public int pooled() {
-        return machine.consumerTable().pooled()
-                - inactivity.evicted()
-                + context.slots().count();
+    /** How many consumers are evicted and not deleted yet. */
+    public int evicted() {
+        return inactivity.evicted();
     }
 
-    private int countWithoutEvicted() {
-        return machine.consumerTable().counted(machine.config(), _ -> true) - inactivity.evicted();
+    /** How many consumers count under a pooled limit. Evicted ones do not. */
+    public int pooled() {
+        return machine.consumerTable().pooled() - evicted();
     }
 
     public LayoutBound layouts() {
         return layouts;
-    }
-
-    public ReservedSlots reservedSlots() {
-        return context.slots();
     }
 
     /** Puts all progress into the log now. */
@@ -325,7 +321,6 @@ public final class LedConsumers implements StreamEvents {
                 || (!subject.isEmpty() && context.account().hasInterest(Subjects.fromUtf8(subject)))) {
             activate(consumer);
         } else {
-            context.slots().unsubscribed(config);
             watches.add(consumer);
         }
     }
@@ -428,9 +423,6 @@ public final class LedConsumers implements StreamEvents {
         ConsumerLeader leader = active.remove(state.name());
         if (leader != null) {
             leader.stop("Consumer Deleted");
-        }
-        if (!inactivity.isEvicted(state.name())) {
-            context.slots().removed(state.config());
         }
         inactivity.remove(state.name());
         counts.remove(state.name());

@@ -41,7 +41,7 @@ public final class Quota {
         void decided(boolean granted);
     }
 
-    private record Waiting(long amount, Request request) {}
+    private record Waiting(long amount, boolean overdraws, Request request) {}
 
     private final GroupLoop loop;
     private final Random random;
@@ -83,11 +83,16 @@ public final class Quota {
 
     /** Requests are decided in order, possibly before this returns. */
     public void take(long amount, Request request) {
+        take(amount, false, request);
+    }
+
+    /** @param overdraws whether the request is granted up to twice the limit. Nothing is set aside of that second half */
+    public void take(long amount, boolean overdraws, Request request) {
         if (tryTake(amount)) {
             request.decided(true);
             return;
         }
-        queue.add(new Waiting(amount, request));
+        queue.add(new Waiting(amount, overdraws, request));
         if (!busy) {
             busy = true;
             ask();
@@ -141,19 +146,25 @@ public final class Quota {
         long free = most < 0 ? QuotaKey.MAX_AMOUNT : Math.max(0, most - count.used() - held);
         long room = most < 0 ? free : Math.max(0, free - count.unused());
         long granted = most < 0 ? free : Math.min(Math.min(asked, room), need + Math.max(0, room - need) / SHARE);
+        long overdraftFree = most < 0 ? free : Math.max(0, 2 * most - count.used() - held);
+        long overdraftGranted = most < 0 ? free : Math.clamp(overdraftFree - count.unused(), 0, asked);
         asked = 0;
         boolean refused = false;
         boolean contended = false;
         for (int left = requests; !queue.isEmpty(); left--) {
             long amount = queue.element().amount();
-            boolean fits = amount <= granted;
+            boolean overdraws = queue.element().overdraws();
+            boolean fits = amount <= (overdraws ? overdraftGranted : granted);
             if (fits) {
-                granted -= amount;
-                free -= amount;
+                granted = Math.max(0, granted - amount);
+                free = Math.max(0, free - amount);
+                overdraftGranted -= amount;
+                overdraftFree -= amount;
                 attempts = 0;
             } else if (left <= 0) {
                 break;
-            } else if ((amount <= free && attempts < MAX_ATTEMPTS) || (evicts && attempts == 0)) {
+            } else if ((amount <= (overdraws ? overdraftFree : free) && attempts < MAX_ATTEMPTS)
+                    || (evicts && attempts == 0)) {
                 contended = true;
                 break;
             }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.consumer.LedConsumers;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.quota.QuotaKey;
@@ -169,10 +170,14 @@ public final class AccountStreams {
         if (key.resource() != QuotaKey.Resource.CONSUMERS) {
             return;
         }
+        int evicted = 0;
         for (StreamLeader stream : led.values()) {
             if (key.weigh(stream.machine().config(), 1) > 0
                     && stream.ledConsumers().evict()) {
-                return;
+                evicted += stream.ledConsumers().evicted();
+                if (evicted >= LedConsumers.MOST_EVICTED) {
+                    return;
+                }
             }
         }
     }

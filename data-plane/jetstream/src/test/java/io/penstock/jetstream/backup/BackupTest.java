@@ -129,6 +129,19 @@ class BackupTest {
     }
 
     @Test
+    void aWatcherThatResumedAboveTheLimitDoesNotStopTheRestore() throws InterruptedException {
+        limit(-1, 1);
+        createConsumer("worker", "");
+        String watcher = "{'stream_name':'S','config':{'ack_policy':'none','num_replicas':1,'deliver_subject':'w',"
+                + "'deliver_policy':'by_start_sequence','opt_start_seq':1,'inactive_threshold':300000000000}}";
+        assertThat(error(api("CONSUMER.CREATE.S.again", watcher))).isZero();
+
+        assertThat(error(restore(backUp("")))).isZero();
+
+        assertThat(api("CONSUMER.NAMES.S", "").get("consumers")).hasToString("[\"worker\"]");
+    }
+
+    @Test
     void aRestoreBringsBackTheMessagesAndWhereEachConsumerWas() throws InterruptedException {
         publish(300_000);
         publish(10);

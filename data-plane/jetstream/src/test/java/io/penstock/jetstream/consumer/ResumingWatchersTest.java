@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ResumingWatchersTest {
     private static final int LIMIT = 6;
     private static final int REFUSED = 10026;
+    private static final int ASK_AGAIN = 10023;
 
     /** nats.go and the Java client leave the threshold at its default of 5 s. */
     private static final String WATCHER = "'ack_policy':'none','num_replicas':1";
@@ -31,7 +33,7 @@ class ResumingWatchersTest {
     private static final String PYTHON_WATCHER = WATCHER + ",'inactive_threshold':300000000000";
     private static final String AT_SEQUENCE = ",'deliver_policy':'by_start_sequence','opt_start_seq':1";
 
-    private final TestingMembers cluster = new TestingMembers(3, 3, 3, "");
+    private final TestingMembers cluster = new TestingMembers(3, 3, 3, "").withSoloStreams();
     private final Map<String, InternalSubscription> subscriptions = new HashMap<>();
 
     @BeforeEach
@@ -67,8 +69,12 @@ class ResumingWatchersTest {
     }
 
     private List<Integer> watch(String name, String settings) {
+        return watch("K", name, settings);
+    }
+
+    private List<Integer> watch(String stream, String name, String settings) {
         subscriptions.put(name, cluster.client.subscribe("to." + name, _ -> {}));
-        return ask("K", name, settings + ",'deliver_subject':'to." + name + "'");
+        return ask(stream, name, settings + ",'deliver_subject':'to." + name + "'");
     }
 
     /** Unsubscribes from the old consumer and asks for its replacement, as the libraries do. */
@@ -106,51 +112,117 @@ class ResumingWatchersTest {
         return cluster.api("STREAM.INFO.K", "").at("/state/consumer_count").asInt();
     }
 
-    @ParameterizedTest
-    @CsvSource({"-1,K,0", "-1,OTHER,0", "-1,OTHER,4", "1,K,0", "1,K,4", "3,K,4"})
-    void noOtherConsumerTakesTheSlotHoweverLateTheOldOneIsDeleted(int ownLimit, String competitor, int seconds) {
-        fill(ownLimit, WATCHER);
-        List<Integer> again = resume("w0", WATCHER);
-        compete(competitor, seconds * SECOND);
-        delete("w0");
-        compete(competitor, SECOND);
-        assertThat(again).containsExactly(0);
+    /** Resumes all watchers at once without deleting a consumer, and returns the answers. */
+    private List<Integer> resumeAll(int count, String suffix, String settings) {
+        List<List<Integer>> answers = IntStream.range(0, count)
+                .mapToObj(i -> resume("w" + i + suffix, settings))
+                .toList();
+        return answers.stream().map(this::await).toList();
     }
 
     @ParameterizedTest
-    @CsvSource({"5000000000", "300000000000"})
-    void aWatcherThatDeletesNothingGetsTheSlotWhenTheOldConsumerExpiresOrIsEvicted(long threshold) {
-        String settings = WATCHER + ",'inactive_threshold':" + threshold;
-        fill(-1, settings);
-        List<Integer> again = resume("w0", settings);
-        compete("OTHER", 7 * SECOND);
-        assertThat(again).containsExactly(0);
+    @CsvSource({"-1,6,OTHER", "-1,6,K", "1,1,K", "3,3,K"})
+    void allWatchersResumeAtALimitAndTheirOldConsumersExpire(int ownLimit, int watchers, String competitor) {
+        fill(ownLimit, WATCHER);
+        assertThat(resumeAll(watchers, "", WATCHER)).containsOnly(0);
+        assertThat(consumers()).isEqualTo(2 * watchers);
+        compete(competitor, 7 * SECOND);
+        assertThat(consumers()).isEqualTo(watchers);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1,6", "3,3"})
+    void oldConsumersWithALongThresholdAreEvictedForTheNextResumption(int ownLimit, int watchers) {
+        fill(ownLimit, PYTHON_WATCHER);
+        for (int round = 0; round < 3; round++) {
+            assertThat(resumeAll(watchers, "again".repeat(round), PYTHON_WATCHER))
+                    .containsOnly(0);
+            cluster.nodes.run(2 * SECOND);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1,OTHER", "150,K"})
+    void manyAbandonedConsumersAboveTheLimitGiveWayAtOnce(int ownLimit, String stream) {
+        limit(ownLimit > 0 ? 1_000 : 150);
+        cluster.create("K", 3, "\"max_consumers\":" + ownLimit);
+        for (int i = 0; i < 149; i++) {
+            assertThat(await(watch("w" + i, PYTHON_WATCHER))).isZero();
+        }
+        assertThat(resumeAll(149, "", PYTHON_WATCHER)).containsOnly(0);
+        cluster.nodes.run(2 * SECOND);
+        assertThat(await(durable(stream, "last"))).isZero();
+        assertThat(await(durable(stream, "more"))).isEqualTo(REFUSED);
     }
 
     @Test
-    void aWatcherThatLostItsSubscriberWithTheLeaderWaitsForItsSlot() {
-        fill(-1, WATCHER);
-        cluster.crash(cluster.leader("K"), false);
-        subscriptions.get("w0").close();
+    void aWatcherResumesAtANewLeaderAndAllReplicasKeepIt() {
+        fill(3, WATCHER);
+        String lost = cluster.leader("K");
+        cluster.crash(lost, false);
         cluster.nodes.runUntil(() -> cluster.led().size() == 3, 10 * SECOND);
         cluster.nodes.run(SECOND);
         assertThat(await(watch("again", WATCHER + AT_SEQUENCE))).isZero();
+
+        cluster.restart(lost);
+        cluster.nodes.run(10 * SECOND);
+        String preferred = "{\"placement\":{\"preferred\":\"" + lost + "\"}}";
+        assertThat(error(cluster.api("STREAM.LEADER.STEPDOWN.K", preferred))).isZero();
+        cluster.nodes.run(2 * SECOND);
+        assertThat(cluster.leader("K")).isEqualTo(lost);
+        assertThat(consumers()).isEqualTo(4);
     }
 
     @Test
-    void aDeletionAheadOfItsCreationReservesTheSlotWhileOtherWatchersResume() {
+    void concurrentWatchersOnAllNodesStopAtTwiceTheAccountsLimit() {
+        List<String> nodes = List.of("n1", "n2", "n3");
+        for (String node : nodes) {
+            cluster.create(
+                    node,
+                    1,
+                    "\"metadata\":{\"penstock.single_replica\":\"true\"},\"placement\":{\"tags\":[\"node:" + node
+                            + "\"]}");
+        }
+        List<List<Integer>> answers = IntStream.range(0, 5 * LIMIT)
+                .mapToObj(i -> watch(nodes.get(i % 3), "w" + i, WATCHER + AT_SEQUENCE))
+                .toList();
+        List<Integer> codes = answers.stream().map(this::await).toList();
+        assertThat(codes)
+                .containsOnly(0, ASK_AGAIN)
+                .filteredOn(code -> code == 0)
+                .hasSize(2 * LIMIT);
+    }
+
+    @Test
+    void concurrentWatchersStopAtTwiceTheStreamsLimit() {
+        fill(2, WATCHER);
+        List<List<Integer>> answers = IntStream.range(0, 5)
+                .mapToObj(i -> watch("r" + i, WATCHER + AT_SEQUENCE))
+                .toList();
+        assertThat(answers.stream().map(this::await)).containsExactlyInAnyOrder(0, 0, ASK_AGAIN, ASK_AGAIN, ASK_AGAIN);
+        assertThat(consumers()).isEqualTo(4);
+    }
+
+    @Test
+    void noOtherConsumerPassesTheLimitBesideResumingWatchers() {
         fill(-1, WATCHER);
-        List<Integer> first = resume("w0", WATCHER);
+        List<List<Integer>> answers = List.of(
+                watch("OTHER", "resumed", WATCHER + AT_SEQUENCE),
+                watch("OTHER", "fresh", WATCHER),
+                watch("OTHER", "named", WATCHER + AT_SEQUENCE + ",'durable_name':'named'"),
+                watch("OTHER", "acked", WATCHER.replace("none", "explicit") + AT_SEQUENCE),
+                ask("OTHER", "pulling", WATCHER + AT_SEQUENCE));
+        assertThat(answers.stream().map(this::await)).containsExactly(0, REFUSED, REFUSED, REFUSED, REFUSED);
+    }
+
+    @Test
+    void aWatcherAboveTwiceALoweredLimitResumesWhenItAsksAgain() {
+        fill(-1, WATCHER);
+        limit(LIMIT / 2);
+        assertThat(await(resume("w0", WATCHER))).isEqualTo(ASK_AGAIN);
         delete("w0");
-        assertThat(await(first)).isZero();
-
-        delete("w1");
-        compete("OTHER", 2 * SECOND);
-        assertThat(await(resume("w1", WATCHER))).isZero();
-
-        delete("w2");
-        cluster.nodes.run(3 * SECOND);
-        assertThat(await(durable("OTHER", "late"))).isZero();
+        assertThat(await(resume("w0again", WATCHER))).isZero();
+        assertThat(consumers()).isEqualTo(LIMIT);
     }
 
     @Test
@@ -159,103 +231,5 @@ class ResumingWatchersTest {
         subscriptions.get("w0").close();
         compete("K", 4 * SECOND);
         assertThat(cluster.api("CONSUMER.NAMES.K", "").toString()).contains("w0");
-    }
-
-    @Test
-    void evictedConsumersReserveNoMoreSlotsThanAreWaitedFor() {
-        fill(-1, PYTHON_WATCHER);
-        subscriptions.values().forEach(InternalSubscription::close);
-        assertThat(await(resume("w0", PYTHON_WATCHER))).isZero();
-        for (int i = 1; i < LIMIT; i++) {
-            assertThat(await(durable("OTHER", "d" + i))).isZero();
-        }
-    }
-
-    @ParameterizedTest
-    @CsvSource({"true", "false"})
-    void keyListingsBesideResumingWatchersUseUpNoSlots(boolean afterRefusal) {
-        cluster.create("K", 3, "");
-        assertThat(await(watch("w", WATCHER))).isZero();
-        if (afterRefusal) {
-            limit(1);
-            List<Integer> again = resume("w", WATCHER);
-            delete("w");
-            assertThat(await(again)).isZero();
-            limit(LIMIT);
-        }
-        for (int round = 0; round < 20; round++) {
-            assertThat(await(watch("keys" + round, WATCHER))).isZero();
-            List<Integer> resumed = watch("r" + round, WATCHER + AT_SEQUENCE);
-            delete("keys" + round);
-            assertThat(await(resumed)).isZero();
-            delete("r" + round);
-            cluster.nodes.run(SECOND / 10);
-        }
-    }
-
-    @Test
-    void anApplicationThatRestartsAtANewLeaderGetsItsSlotsBack() {
-        fill(-1, WATCHER);
-        assertThat(error(cluster.api("STREAM.LEADER.STEPDOWN.K", ""))).isZero();
-        delete("w0");
-        assertThat(await(watch("restarted", WATCHER))).isZero();
-    }
-
-    @Test
-    void aWatcherThatReplacesNoOtherIsRefusedBeforeItsClientTimesOut() {
-        fill(-1, WATCHER);
-        List<Integer> first = watch("first", WATCHER + AT_SEQUENCE);
-        cluster.nodes.run(2 * SECOND);
-        assertThat(first).containsExactly(REFUSED);
-    }
-
-    @Test
-    void aWatcherResumesAboveALoweredLimitAndNoneIsAdded() {
-        fill(-1, WATCHER);
-        limit(1);
-        List<Integer> again = resume("w0", WATCHER);
-        List<Integer> more = watch("more", WATCHER + AT_SEQUENCE);
-        delete("w0");
-        assertThat(List.of(await(again), await(more))).containsExactlyInAnyOrder(0, REFUSED);
-        assertThat(consumers()).isEqualTo(LIMIT);
-    }
-
-    @Test
-    void evictionsForTheAccountLetNoStreamPassItsLimit() {
-        cluster.create("K", 3, "\"max_consumers\":4");
-        List<String> names = List.of("a", "b", "c");
-        for (String name : names) {
-            assertThat(await(watch("w" + name, PYTHON_WATCHER))).isZero();
-            assertThat(await(durable("OTHER", "o" + name))).isZero();
-        }
-        subscriptions.values().forEach(InternalSubscription::close);
-        cluster.nodes.run(2 * SECOND);
-
-        List<List<Integer>> answers = new ArrayList<>();
-        names.forEach(name -> answers.add(watch("r" + name, PYTHON_WATCHER + AT_SEQUENCE)));
-        cluster.nodes.run(SECOND / 20);
-        limit(100);
-        names.forEach(name -> answers.add(durable("K", "d" + name)));
-        answers.forEach(this::await);
-        assertThat(consumers()).isEqualTo(4);
-    }
-
-    @Test
-    void reservationsLetNoStreamPassItsLimit() {
-        fill(3, WATCHER);
-        List<Integer> again = resume("w0", WATCHER);
-        delete("w0");
-        assertThat(await(again)).isZero();
-        delete("w1");
-        delete("w2");
-        assertThat(error(cluster.update("K", 3, "K.>", "\"max_consumers\":4"))).isZero();
-
-        // Each of these sees the one free slot before any is in the log.
-        List<List<Integer>> answers = new ArrayList<>(List.of(durable("K", "a"), durable("K", "b"), durable("K", "c")));
-        cluster.nodes.run(SECOND / 2);
-        answers.add(resume("w1", WATCHER));
-        answers.add(resume("w2", WATCHER));
-        answers.forEach(this::await);
-        assertThat(consumers()).isEqualTo(4);
     }
 }

@@ -20,7 +20,6 @@ import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
-import io.penstock.jetstream.consumer.context.ReservedSlots;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
@@ -61,7 +60,6 @@ import java.util.function.Consumer;
 public final class ConsumerCreation {
     private static final String NAME_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final String CREATED = "consumer_create_response";
-    private static final int NO_LIMIT = 0;
 
     /** Beyond so many of an account at a time, a check for loops leaves other consumers out. */
     private static final int MOST_LOOP_CHECKS = 256;
@@ -265,16 +263,7 @@ public final class ConsumerCreation {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         int limit = new ConsumerTiers(options, account, parent).mostWith(stream.machine(), config);
-        ReservedSlots slots = stream.ledConsumers().reservedSlots();
-        if (stream.machine().consumer(id) == null && slots.claim(config)) {
-            try {
-                precheck(stream, id, config, action, NO_LIMIT);
-                byte[] body = record(call, stream, id, config, action, slots.limit(limit));
-                put(call, stream, id, config, body, new AccountQuotas.Reservation());
-            } finally {
-                stream.group().afterPending(account.name(), slots::release);
-            }
-        } else if (fillsAccountLimit(stream, id, limit) && stream.ledConsumers().evict()) {
+        if (evictsFirst(stream, id, config, limit) && stream.ledConsumers().evict()) {
             Runnable again = () -> resume(call, stream, () -> admit(call, stream, id, config, action, limit));
             stream.group()
                     .afterPending(account.name(), () -> stream.group().loop().execute(again));
@@ -283,14 +272,27 @@ public final class ConsumerCreation {
         }
     }
 
-    /** Whether this stream alone has as many consumers as the service allows. Its own maximum evicts nothing here. */
-    private static boolean fillsAccountLimit(StreamLeader stream, String id, int limit) {
+    /**
+     * Whether the stream is so full that abandoned readers give way. Its own maximum evicts only for a resuming watcher, or
+     * once such watchers have taken the stream above it.
+     */
+    private static boolean evictsFirst(StreamLeader stream, String id, ConsumerConfig config, int limit) {
         StreamMachine machine = stream.machine();
-        return stream.account().limits().bindsUse()
-                && limit > 0
-                && limit != machine.config().maxConsumers()
-                && machine.consumer(id) == null
-                && machine.consumerTable().counted(machine.config(), _ -> true) >= limit;
+        if (limit <= 0 || machine.consumer(id) != null) {
+            return false;
+        }
+        long counted = machine.consumerTable().counted(machine.config(), _ -> true);
+        boolean ofService = stream.account().limits().bindsUse()
+                && limit != machine.config().maxConsumers();
+        return counted > limit || (counted == limit && (ofService || ConsumerRules.isResumingWatcher(config)));
+    }
+
+    /** nats.go closes a resuming watcher for good if it gets 10026, but asks again after 10023. */
+    private static ApiError refusal(ConsumerConfig config, ApiError error) {
+        JsError retried = JsError.INSUFFICIENT_RESOURCES;
+        return error.errCode() == JsError.MAXIMUM_CONSUMERS_LIMIT.code() && ConsumerRules.isResumingWatcher(config)
+                ? new ApiError(retried.of().code(), retried.code(), error.description())
+                : error;
     }
 
     private void admit(
@@ -299,16 +301,9 @@ public final class ConsumerCreation {
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         boolean exists;
         try {
-            int reserved = stream.ledConsumers().reservedSlots().count();
-            exists = precheck(stream, id, config, action, limit > 0 ? Math.max(1, limit - reserved) : NO_LIMIT);
-            if (!exists && limit > 0 && reserved >= limit && ConsumerRules.counts(config)) {
-                throw JsError.MAXIMUM_CONSUMERS_LIMIT.raise();
-            }
+            exists = precheck(stream, id, config, action, limit);
         } catch (JsException e) {
-            if (ResumingReaders.retry(call, stream, config, e.error())) {
-                return;
-            }
-            throw e;
+            throw new JsException(refusal(config, e.error()));
         }
         byte[] body = record(call, stream, id, config, action, limit);
         if (exists) {
@@ -316,9 +311,7 @@ public final class ConsumerCreation {
             return;
         }
         Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream, config, limit);
-        Runnable endWait = ResumingReaders.beginWait(stream, config);
         Consumer<AccountQuotas.Reservation> granted = reservation -> {
-            endWait.run();
             put(call, stream, id, config, body, reservation);
             stream.group().afterPending(account.name(), arrived);
         };
@@ -327,16 +320,15 @@ public final class ConsumerCreation {
             return;
         }
         Consumer<ApiError> refused = error -> {
-            endWait.run();
             arrived.run();
             // A request for the same consumer may have taken the last place meanwhile.
             if (stream.machine().consumer(id) != null) {
                 put(call, stream, id, config, body, new AccountQuotas.Reservation());
-            } else if (!ResumingReaders.retry(call, stream, config, error)) {
-                Responder.error(call, CREATED, error);
+            } else {
+                Responder.error(call, CREATED, refusal(config, error));
             }
         };
-        account.quotas().addConsumer(parent, granted, refused);
+        account.quotas().addConsumer(parent, config, granted, refused);
     }
 
     private static byte[] record(
@@ -379,8 +371,10 @@ public final class ConsumerCreation {
         String action = exists ? "update" : "create";
         Waiter waiter = reservation.until(Calls.waiter(call, result -> {
             if (result instanceof ApplyResult.Refused refused) {
-                if (!ResumingReaders.retry(call, stream, config, refused.error())) {
+                if (refused == ApplyResult.GONE) {
                     Responder.refused(call, CREATED, refused);
+                } else {
+                    Responder.error(call, CREATED, refusal(config, refused.error()));
                 }
                 return;
             }

@@ -32,14 +32,18 @@ public record ConsumerTiers(JetStreamOptions options, HostedAccount account, Str
         return account.limits() != null && !account.limits().tiers().isEmpty();
     }
 
-    /** How many consumers the stream may have with this one, 0 for any number. Those of other tiers take none of its places. */
+    /**
+     * How many consumers the stream may have with this one, 0 for any number. Those of other tiers take none of its places.
+     * For a resuming watcher, each limit counts twice.
+     */
     int mostWith(StreamMachine machine, ConsumerConfig consumer) {
-        long places = limits(consumer).consumers();
+        int factor = ConsumerRules.isResumingWatcher(consumer) ? 2 : 1;
+        long places = factor * Math.min(limits(consumer).consumers(), Integer.MAX_VALUE);
         if (places > 0 && tiered()) {
             int tier = tier(ConsumerRules.replicas(consumer, stream));
             places += machine.consumerTable().counted(stream, replicas -> tier(replicas) != tier);
         }
-        return most(places);
+        return most(places, factor);
     }
 
     /** How many consumers the stream may have in all tiers together, 0 for any number. */
@@ -49,21 +53,21 @@ public record ConsumerTiers(JetStreamOptions options, HostedAccount account, Str
             JetStreamLimits limits = Resources.limits(account.context(), replicas);
             if (limits != null) {
                 if (limits.consumers() <= 0) {
-                    return most(0);
+                    return most(0, 1);
                 }
                 places += limits.consumers();
             }
         }
-        return most(places);
+        return most(places, 1);
     }
 
-    private int most(long places) {
-        long limit = stream.maxConsumers();
+    private int most(long places, long factor) {
+        long limit = factor * stream.maxConsumers();
         if (limit <= 0 || (places > 0 && places < limit)) {
             limit = places;
         }
         if (limit <= 0) {
-            limit = options.defaultMaxConsumers();
+            limit = factor * options.defaultMaxConsumers();
         }
         return Math.clamp(limit, 0, Integer.MAX_VALUE);
     }

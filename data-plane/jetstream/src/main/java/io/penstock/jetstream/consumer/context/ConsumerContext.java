@@ -27,7 +27,6 @@ public record ConsumerContext(
         ConsumerGroup shared,
         AccountContext account,
         StreamMachine machine,
-        ReservedSlots slots,
         BooleanSupplier moving,
         BooleanSupplier handingOver) {
     public GroupContext group() {

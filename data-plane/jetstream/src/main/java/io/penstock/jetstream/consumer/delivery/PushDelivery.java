@@ -125,7 +125,6 @@ final class PushDelivery {
     void lostInterest() {
         active = false;
         inactiveSince = context.loop().steady();
-        context.slots().unsubscribed(progress.live().config());
         forgetWindow();
     }
 

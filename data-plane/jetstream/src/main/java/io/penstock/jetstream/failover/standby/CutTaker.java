@@ -254,7 +254,7 @@ final class CutTaker {
                     round.atEnd(reservation::release);
                     decided.run();
                 };
-                stream.account().quotas().addConsumer(machine.config(), granted, error -> {
+                stream.account().quotas().addConsumer(machine.config(), consumer.config(), granted, error -> {
                     refused.put(consumer.name(), error.description());
                     decided.run();
                 });

@@ -84,6 +84,16 @@ public final class ConsumerRules {
                 && counts(config);
     }
 
+    /**
+     * Whether this is a watcher that goes on at a sequence. Libraries create it before the consumer that it replaces is
+     * gone, so it is admitted up to twice a limit of consumers.
+     */
+    public static boolean isResumingWatcher(ConsumerConfig config) {
+        return isOrderedReader(config)
+                && !config.deliverSubject().isEmpty()
+                && config.deliverPolicy() == DeliverPolicy.BY_START_SEQUENCE;
+    }
+
     /** Whether a user who may only read a bucket created the consumer. */
     public static boolean isReaders(ConsumerConfig consumer) {
         return consumer.metadata().containsKey(READER_KEY);
