@@ -11,6 +11,8 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
+import io.penstock.consensus.link.VersionRange;
+import io.penstock.server.TestingClient;
 import io.penstock.server.TestingNodeProcess;
 import io.penstock.server.TestingProcessCluster;
 import io.penstock.testkit.FreePorts;
@@ -27,6 +29,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -41,6 +44,7 @@ class ReleasedStoresWireTest {
     private static final String FIRST_RELEASE = "096f7c5";
     static final List<String> RELEASES =
             List.of(FIRST_RELEASE, "8a3009f", "f0606c88", "f74a985a", "3b18ff09", "306e877b", "46cede61");
+    private static final List<Integer> CLUSTER_VERSIONS = List.of(0, 3, 8, 10, 16, 16, 17);
     static final List<String> WITH_REGIONS = RELEASES.subList(1, RELEASES.size());
     static final List<String> WITH_ARCHIVE = RELEASES.subList(2, RELEASES.size());
     static final List<String> WITH_FAILOVER_AND_HOLDS = RELEASES.subList(3, RELEASES.size());
@@ -68,6 +72,7 @@ class ReleasedStoresWireTest {
             assertSealedSegments(client);
             assertFeaturesGoOn(node, client, release);
             assertWorkGoesOn(client);
+            assertNewWritesSurviveAKill("ORDERS", "orders.0", node);
         }
     }
 
@@ -79,16 +84,14 @@ class ReleasedStoresWireTest {
             assertRecordedAnswers(client, release + "/store-encrypted", "");
             assertFeaturesGoOn(node, client, release);
             assertWorkGoesOn(client);
+            assertNewWritesSurviveAKill("ORDERS", "orders.0", node);
         }
     }
 
     @ParameterizedTest
     @FieldSource("RELEASES")
     void opensTheStoresOfACluster(String release) throws Exception {
-        unpack(release + "/store-cluster", directory);
-        try (TestingProcessCluster nodes = new TestingProcessCluster(directory, 3, null, null)) {
-            nodes.configure(MQTT);
-            nodes.jetStream("archive { dir: '%s' }".formatted(directory.resolve("archive")));
+        try (TestingProcessCluster nodes = unpackCluster(release)) {
             nodes.startAll();
             try (Connection client = connect(nodes.node(0))) {
                 assertRecordedAnswers(client, release + "/store-cluster", "");
@@ -96,7 +99,75 @@ class ReleasedStoresWireTest {
                 assertFeaturesGoOn(nodes.node(0), client, release);
                 assertWorkGoesOn(client);
             }
+            assertNewWritesSurviveAKill("ORDERS", "orders.0", nodes.node(0), nodes.node(1), nodes.node(2));
         }
+    }
+
+    /** The member that is down keeps the cluster version at the release's, while the others write today's records. */
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void takesNewWritesWhileAMemberIsDownAndGivesThemToItLater(String release) throws Exception {
+        try (TestingProcessCluster nodes = unpackCluster(release)) {
+            nodes.start(0);
+            nodes.start(1);
+            TestingNewWrites writes;
+            try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {
+                nodes.awaitLeader(0, "ORDERS");
+                assertRecordedAnswers(client.nats(), release + "/store-cluster", ".ORDERS");
+                assertWorkGoesOn(client.nats());
+                writes = TestingNewWrites.write(client, "ORDERS", "orders.0");
+            }
+            killAndLaunch(nodes.node(0), nodes.node(1));
+            writes.assertKept(nodes.node(0));
+            awaitClusterVersion(nodes.node(0), CLUSTER_VERSIONS.get(RELEASES.indexOf(release)));
+
+            nodes.start(2);
+            nodes.awaitReady();
+            nodes.awaitWhole(2, "ORDERS", 3);
+            awaitClusterVersion(nodes.node(2), VersionRange.SUPPORTED.highest());
+            try (TestingClient client = TestingClient.connect(nodes.node(2), "a")) {
+                assertRecordedAnswers(client.nats(), release + "/store-cluster", "^(?!.*ORDERS)");
+                if (!nodes.awaitLeader(2, "ORDERS").equals("n2")) {
+                    client.require("STREAM.LEADER.STEPDOWN.ORDERS", "{'placement':{'preferred':'n2'}}");
+                }
+                client.await("STREAM.INFO.ORDERS", "/cluster/leader", "n2");
+            }
+            writes.assertKept(nodes.node(2));
+        }
+    }
+
+    private TestingProcessCluster unpackCluster(String release) throws IOException, InterruptedException {
+        unpack(release + "/store-cluster", directory);
+        TestingProcessCluster nodes = new TestingProcessCluster(directory, 3, null, null);
+        nodes.configure(MQTT);
+        nodes.jetStream("archive { dir: '%s' }".formatted(directory.resolve("archive")));
+        return nodes;
+    }
+
+    private static void awaitClusterVersion(TestingNodeProcess node, int version) {
+        TestingClient.eventually()
+                .untilAsserted(() -> assertThat(node.get("metrics")
+                                .body()
+                                .lines()
+                                .filter(line -> line.startsWith("penstock_cluster_version")))
+                        .containsExactly("penstock_cluster_version " + version));
+    }
+
+    /** Writes through the first node, and kills all. */
+    private static void assertNewWritesSurviveAKill(String stream, String subject, TestingNodeProcess... nodes)
+            throws IOException, InterruptedException {
+        TestingNewWrites writes;
+        try (TestingClient client = TestingClient.connect(nodes[0], "a")) {
+            writes = TestingNewWrites.write(client, stream, subject);
+        }
+        killAndLaunch(nodes);
+        Stream.of(nodes).forEach(TestingNodeProcess::awaitReady);
+        writes.assertKept(nodes[0]);
+    }
+
+    private static void killAndLaunch(TestingNodeProcess... nodes) {
+        Stream.of(nodes).forEach(TestingNodeProcess::kill);
+        Stream.of(nodes).forEach(TestingNodeProcess::launch);
     }
 
     @ParameterizedTest
@@ -113,7 +184,7 @@ class ReleasedStoresWireTest {
                     "$JS.API.STREAM.NAMES",
                     "",
                     answer -> assertThat(answer.path("streams").toString()).contains("MIRROR", "SOURCED"));
-            try (TestingNodeProcess _ =
+            try (TestingNodeProcess west =
                     start("n1", "", GATEWAY.formatted("west", ports.get(1), "east", ports.get(0)))) {
                 // The gateway connects in the background.
                 for (String copy : List.of("MIRROR", "SOURCED")) {
@@ -135,6 +206,8 @@ class ReleasedStoresWireTest {
                 if (WITH_SUPERSESSION.contains(release)) {
                     assertRolesStay(client);
                 }
+                west.allowError("Error connecting to gateway \"east\"");
+                assertNewWritesSurviveAKill("EVENTS", "events.c", east, west);
             }
         }
     }
@@ -166,6 +239,7 @@ class ReleasedStoresWireTest {
                 Connection client = connect(nodes.node(0))) {
             assertRecordedAnswers(client, release + "/store-single", ".ORDERS", "created");
             assertWorkGoesOn(client);
+            assertNewWritesSurviveAKill("ORDERS", "orders.0", nodes.node(0));
         }
     }
 
@@ -176,6 +250,12 @@ class ReleasedStoresWireTest {
                 Connection client = connect(nodes.node(0))) {
             assertRecordedAnswers(client, release + "/store-single", ".GET.ARCHIVED");
             assertSchemaHolds(client, "ARCHIVED", 15);
+            killAndLaunch(nodes.node(0));
+            nodes.awaitReady();
+            try (Connection again = connect(nodes.node(0))) {
+                assertRecordedAnswers(again, release + "/store-single", ".GET.ARCHIVED");
+                assertSchemaHolds(again, "ARCHIVED", 16);
+            }
         }
     }
 
@@ -195,7 +275,7 @@ class ReleasedStoresWireTest {
         }
     }
 
-    /** Repeats the recorded requests whose subject contains `part`. New fields in an answer are allowed. */
+    /** Repeats the recorded requests whose subject contains a match of the pattern `part`. New fields in an answer are allowed. */
     private static void assertRecordedAnswers(Connection client, String store, String part, String... ignored)
             throws IOException {
         List<String> lines = Files.readAllLines(FIXTURES.resolve(store + ".jsonl"));
@@ -203,7 +283,7 @@ class ReleasedStoresWireTest {
         for (String line : lines) {
             JsonNode recorded = JSON.readTree(line);
             String subject = recorded.path("subject").asText();
-            if (!subject.contains(part)) {
+            if (!Pattern.compile(part).matcher(subject).find()) {
                 continue;
             }
             JsonNode answer = ask(client, subject, recorded.path("body").asText());
@@ -310,7 +390,7 @@ class ReleasedStoresWireTest {
         Message job = next(client, "MOVED_WEST.reader");
         assertThat(client.request(job.getReplyTo(), null, ANSWER)).isNotNull();
         awaitMessage(client, "MOVED_WEST", 2, "job 2");
-        assertThat(client.request("ORPHAN", null, ANSWER)).as("a PubAck").isNull();
+        assertThat(ask(client, "ORPHAN", "").at("/error/err_code").asInt()).isEqualTo(10008);
         assertThat(ask(client, "$JS.API.STREAM.PROMOTE.ORPHAN", "").has("error"))
                 .isFalse();
         assertThat(next(client, "ORPHAN.runner").getData()).asString(UTF_8).isEqualTo("job 2");
