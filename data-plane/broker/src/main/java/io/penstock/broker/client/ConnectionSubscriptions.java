@@ -5,6 +5,8 @@ import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SystemDenials;
+import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.InboxAliases;
 import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.routing.SubscriptionTarget;
@@ -29,6 +31,9 @@ public final class ConnectionSubscriptions {
     private final Map<String, SubscriptionEntry> bySid = new ConcurrentHashMap<>();
     private long max = -1;
 
+    /** Null until a subscription needs an alias. */
+    private InboxAliases aliases;
+
     ConnectionSubscriptions(UserConnection connection) {
         this.connection = connection;
     }
@@ -43,7 +48,7 @@ public final class ConnectionSubscriptions {
         LocalAccount account = connection.login.account();
         Permissions permissions = connection.permissions();
         connection.lane.spend(permissions.work());
-        if (isReserved(queue) || !permissions.canSubscribe(subject, queue)) {
+        if (isReserved(queue) || !connection.canSubscribe(subject, queue)) {
             return ErrorText.subscribeDenied(subject, queue);
         }
         int maxTokens = connection.context.options().maxSubscriptionTokens();
@@ -69,9 +74,33 @@ public final class ConnectionSubscriptions {
         sub.setFilter(connection.denyFilter(subject, queue));
         sub.setCost(cost);
         bySid.put(sid, sub);
+        applyAlias(sub);
         account.graph().add(sub);
         connection.subscribed(subject);
         return null;
+    }
+
+    private void applyAlias(SubscriptionEntry sub) {
+        boolean needed = connection.permissions().needsAlias(sub.pattern(), sub.queue());
+        if (needed && aliases == null) {
+            aliases = new InboxAliases(
+                    connection, connection.context.node().identity().domain());
+        }
+        if (aliases != null) {
+            aliases.apply(sub, needed);
+        }
+    }
+
+    /** See {@link InboxAliases#aliasReply}. */
+    void aliasReply(Envelope message) {
+        if (aliases != null) {
+            aliases.aliasReply(message);
+        }
+    }
+
+    /** A reply subject as the client knows it. */
+    String withoutAlias(String reply) {
+        return aliases == null ? reply : aliases.withoutAlias(reply);
     }
 
     private static boolean isReserved(String queue) {
@@ -106,6 +135,9 @@ public final class ConnectionSubscriptions {
         connection.unsubscribed(sub.sid());
         sub.account().graph().remove(sub);
         connection.memory.release(sub.cost());
+        if (aliases != null) {
+            aliases.removed(sub);
+        }
     }
 
     /** Applies the connection's present permissions, in turns. {@code removed} gets the error of each that has to go. */
@@ -119,11 +151,12 @@ public final class ConnectionSubscriptions {
                 || (sub.account().isManaged() && sub.pattern().equals(SystemDenials.CALLOUT_REQUEST))) {
             return;
         }
-        if (!connection.permissions().canSubscribe(sub.pattern(), sub.queue())) {
+        if (!connection.canSubscribe(sub.pattern(), sub.queue())) {
             forget(sub);
             errors.accept(ErrorText.subscriptionRemoved(sub.pattern(), sub.queue(), sub.sid()));
             return;
         }
+        applyAlias(sub);
         DenyFilter filter = connection.denyFilter(sub.pattern(), sub.queue());
         if (filter != null || sub.filter() != null) {
             sub.setFilter(filter);

@@ -112,7 +112,8 @@ final class NatsPublisher implements Consumer<byte[]> {
             }
         }
         if (receivers == 0 && !message.replySlice().isEmpty() && !refuseJetStream(message) && request.noResponders()) {
-            connection.sendStatus(message.reply(), "NATS/1.0 503\r\nNats-Subject: " + message.subject() + "\r\n\r\n");
+            String reply = connection.subscriptions.withoutAlias(message.reply());
+            connection.sendStatus(reply, "NATS/1.0 503\r\nNats-Subject: " + message.subject() + "\r\n\r\n");
         }
     }
 

@@ -157,6 +157,7 @@ public final class Publisher {
                 refuse(message, ErrorText.replyDenied(message.reply()));
                 return Verdict.DENIED;
             }
+            connection.subscriptions.aliasReply(message);
         }
         Restriction restriction = account.restriction();
         return restriction != Restriction.NONE && refuseRestricted(message, restriction)

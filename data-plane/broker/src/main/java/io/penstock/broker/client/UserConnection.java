@@ -82,6 +82,10 @@ public abstract class UserConnection extends AccountConnection implements Client
     /** Called after a reload of the node's options. */
     protected void optionsChanged() {}
 
+    public boolean canSubscribe(String pattern, String queue) {
+        return permissions().canSubscribe(pattern, queue);
+    }
+
     /** Returns what a subscription must not receive, or null. */
     protected DenyFilter denyFilter(String pattern, String queue) {
         return permissions().denyFilter(pattern, queue);

@@ -13,6 +13,7 @@ import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.AuthorityRules;
 import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.InboxAliases;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.MqttMarks;
 import io.penstock.broker.routing.Origin;
@@ -51,6 +52,7 @@ final class LeafPublisher {
 
     private final LeafConnection link;
     private final RouteParser parser;
+    private final InboxAliases aliases;
     private final Router router;
     private final Origin origin;
     private final Consumer<Slice> onMapped;
@@ -78,7 +80,8 @@ final class LeafPublisher {
     private long bytes;
 
     /** @param onMapped hears the new subject of each message that a mapping changes */
-    LeafPublisher(LeafConnection link, RouteParser parser, Consumer<Slice> onMapped) {
+    LeafPublisher(LeafConnection link, RouteParser parser, InboxAliases aliases, Consumer<Slice> onMapped) {
+        this.aliases = aliases;
         this.link = link;
         this.imported = subject -> account.graph().importsService(subject);
         this.parser = parser;
@@ -248,6 +251,7 @@ final class LeafPublisher {
             reply.set(reply.bytes(), reply.offset() + GATEWAY_REPLY_BYTES, reply.length() - GATEWAY_REPLY_BYTES);
             message.content().dropTail();
         }
+        aliases.aliasReply(message);
         message.setUntrustedReply(isUntrusted(reply));
         int at = reply.startsWith(ACK) ? storedSubjectAt(reply) : -1;
         if (at < 0) {

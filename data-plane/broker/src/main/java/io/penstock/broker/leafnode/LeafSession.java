@@ -13,6 +13,7 @@ import io.penstock.broker.client.SubscriptionMemory;
 import io.penstock.broker.leaf.LeafJson;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.route.RouteSink;
+import io.penstock.broker.routing.InboxAliases;
 import io.penstock.broker.routing.LeafInterest;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
@@ -62,9 +63,10 @@ final class LeafSession implements RouteSink {
         this.handshake = handshake;
         this.parser = RouteParser.ofLeafLink(this, context.options().maxControlLine() * LINE_FACTOR);
         this.memory = new SubscriptionMemory(link);
-        this.publisher = new LeafPublisher(link, parser, this::mapped);
+        InboxAliases aliases = new InboxAliases(link, context.identity().domain());
+        this.publisher = new LeafPublisher(link, parser, aliases, this::mapped);
         this.throttle = new RateThrottle(link, context.clients().clients(), parser, publisher::publish);
-        this.subscriptions = new LeafSubscriptions(link, memory);
+        this.subscriptions = new LeafSubscriptions(link, memory, aliases);
         this.feed = new LeafFeed(link, memory);
     }
 

@@ -6,6 +6,7 @@ import io.penstock.broker.Subscription;
 import io.penstock.broker.client.SubscriptionMemory;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.leaf.LinkRules;
+import io.penstock.broker.routing.InboxAliases;
 import io.penstock.broker.routing.LeafInterest;
 import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.SubscriptionEntry;
@@ -30,6 +31,7 @@ final class LeafSubscriptions {
 
     private final LeafConnection link;
     private final SubscriptionMemory memory;
+    private final InboxAliases aliases;
     private final SubscriptionTarget target;
     private final Map<LeafInterest.Key, SubscriptionEntry> entries = new ConcurrentHashMap<>();
     private long max = -1;
@@ -37,7 +39,8 @@ final class LeafSubscriptions {
     /** Whether the last subscription was refused, so that a run of them causes one error. */
     private boolean refusing;
 
-    LeafSubscriptions(LeafConnection link, SubscriptionMemory memory) {
+    LeafSubscriptions(LeafConnection link, SubscriptionMemory memory, InboxAliases aliases) {
+        this.aliases = aliases;
         this.link = link;
         this.memory = memory;
         this.target = new SubscriptionTarget.Leaf(link);
@@ -64,6 +67,7 @@ final class LeafSubscriptions {
             // The new entry comes first, so that the group is never without members.
             put(key, weight, known.cost());
             known.remove();
+            aliases.removed(known);
         }
     }
 
@@ -135,11 +139,13 @@ final class LeafSubscriptions {
         sub.setWeight(weight);
         sub.setCost(cost);
         entries.put(key, sub);
+        aliases.apply(sub, terms.accepted() && link.permissions().needsAlias(key.pattern(), key.queue()));
         terms.account().graph().add(sub);
     }
 
     private void remove(SubscriptionEntry sub) {
         sub.remove();
+        aliases.removed(sub);
         memory.release(sub.cost());
     }
 

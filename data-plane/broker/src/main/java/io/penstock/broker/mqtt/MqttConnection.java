@@ -430,6 +430,12 @@ public final class MqttConnection extends UserConnection {
         return throttle;
     }
 
+    /** A session's queue knows no aliases, and MQTT clients have no inbox by default. */
+    @Override
+    public boolean canSubscribe(String pattern, String queue) {
+        return super.canSubscribe(pattern, queue) && !permissions().needsAlias(pattern, queue);
+    }
+
     @Override
     protected DenyFilter denyFilter(String pattern, String queue) {
         return LiveDeliveries.filter(pattern, super.denyFilter(pattern, queue));

@@ -189,7 +189,7 @@ final class StoredDeliveries {
     /** Returns the options for a queued message, or null if the client must not get it. */
     private Match admit(Delivery delivery, MessageProperties properties) {
         String subject = delivery.message().subject();
-        if (!table.mayReceive(subject, SubscriptionTable.queueOf(delivery.sharedFilter()))) {
+        if (!connection.canSubscribe(subject, SubscriptionTable.queueOf(delivery.sharedFilter()))) {
             client.dropDelivery(Loss.DELIVERY_DENIED, subject, "this user may not subscribe to the topic");
             return null;
         }
@@ -218,7 +218,7 @@ final class StoredDeliveries {
 
     private void sendRetained(TopicSubscription subscription, MqttMessage message) {
         MessageProperties properties = MessageProperties.of(message.headers());
-        if (!table.mayReceive(message.subject(), null)
+        if (!connection.canSubscribe(message.subject(), null)
                 || !MqttTopics.hasTopic(message.subject())
                 || properties.isExpired(System.currentTimeMillis())) {
             return;

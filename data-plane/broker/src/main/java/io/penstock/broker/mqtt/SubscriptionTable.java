@@ -2,7 +2,6 @@ package io.penstock.broker.mqtt;
 
 import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.mqtt.port.TopicSubscription;
-import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.mqtt.MqttTopics;
@@ -83,7 +82,7 @@ final class SubscriptionTable {
         }
         List<String> live = new ArrayList<>(2);
         for (String pattern : filter.patterns()) {
-            boolean permitted = connection.permissions().canSubscribe(pattern, queue);
+            boolean permitted = connection.canSubscribe(pattern, queue);
             if (!permitted && !live.isEmpty()) {
                 // A user who may read a.> can subscribe to a/#, without the topic a itself.
                 break;
@@ -106,21 +105,6 @@ final class SubscriptionTable {
                         Match.of(subscription),
                         overlaps));
         return null;
-    }
-
-    /** Whether the user may get a stored message. An inbox may need a filter that names it. */
-    boolean mayReceive(String subject, String queue) {
-        Permissions permissions = connection.permissions();
-        if (!permissions.canSubscribe(subject, queue)) {
-            return false;
-        }
-        return !permissions.isForeignInbox(">", subject, queue)
-                || Arrays.stream(slots)
-                        .filter(entry -> entry != null
-                                && entry.live() != null
-                                && entry.live().matches(subject))
-                        .anyMatch(entry -> !permissions.isForeignInbox(
-                                entry.live().patterns().getFirst(), subject, queue));
     }
 
     private boolean markOverlaps(int slot, List<String> patterns) {

@@ -6,8 +6,9 @@ import java.util.List;
 
 /** Tells the subjects on which clients get their replies from other subjects, and one client's inbox from many. */
 final class Inboxes {
-    /** The service's own clients have their inboxes below these well-known tokens. */
-    private static final List<String> OF_THE_SERVICE = List.of("_INBOX._connector.", Management.INBOX_PREFIX);
+    /** The service's own clients have their inboxes below these well-known tokens, and users their aliases. */
+    private static final List<String> OF_THE_SERVICE =
+            List.of("_INBOX._connector.", Management.INBOX_PREFIX, Authority.ALIAS_PREFIX);
 
     private Inboxes() {}
 

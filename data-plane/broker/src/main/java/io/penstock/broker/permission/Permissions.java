@@ -152,7 +152,7 @@ public final class Permissions {
         return device;
     }
 
-    /** Whether deliveries must leave out a reply subject below {@code _INBOX.}: the user cannot answer there, but could listen. */
+    /** Whether deliveries must leave out a reply subject below {@code _INBOX.}: the user cannot answer there, and needs no other's token. */
     public boolean hidesInboxes() {
         return hidesInboxes;
     }
@@ -301,6 +301,11 @@ public final class Permissions {
     /** Whether the subject is an inbox that a subscription to this pattern must not get, although one that names it may. */
     public boolean isForeignInbox(String pattern, String subject, String queue) {
         return ownInboxes && isInbox(subject) && !Inboxes.isSingle(pattern) && !isAllowed(subject, queue, true);
+    }
+
+    /** Whether the pattern names one inbox, which only the entries for every client's inbox allow. It may be another client's. */
+    public boolean needsAlias(String pattern, String queue) {
+        return ownInboxes && Inboxes.isSingle(pattern) && !isAllowed(pattern, queue, true);
     }
 
     /** Clients choose their own inbox prefixes, which by convention begin with an underscore. */

@@ -159,9 +159,10 @@ final class DeliveryPlan {
             return new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS, MoveMark.NONE);
         }
         if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0])) {
+            SubscriptionEntry sub = match.plain()[0];
+            Hop hop = hop(sub, sub.isAlias() ? new String(bytes, offset, length, StandardCharsets.ISO_8859_1) : null);
             // An answer on its way to an inbox: each has a subject of its own, so no cache spares this.
-            return new DeliveryPlan(
-                    new Hop[] {new Hop(match.plain()[0], null)}, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS, MoveMark.NONE);
+            return new DeliveryPlan(new Hop[] {hop}, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS, MoveMark.NONE);
         }
         String subject = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
         Builder builder = new Builder(account, subject);
@@ -181,7 +182,16 @@ final class DeliveryPlan {
                 && !sub.isRemote()
                 && !(sub.target() instanceof SubscriptionTarget.Leaf)
                 && sub.original().filter() == null
-                && sub.rewrite() == null;
+                && (sub.rewrite() == null || sub.isAlias());
+    }
+
+    private static Hop hop(SubscriptionEntry sub, String subject) {
+        if (sub.rewrite() == null) {
+            return new Hop(sub, null);
+        }
+        Slice shown = new Slice();
+        shown.set(sub.rewrite().rewrite(subject).getBytes(StandardCharsets.ISO_8859_1));
+        return new Hop(sub, shown);
     }
 
     /** Sorts subscriptions out. Groups of one name are one group, whatever their members' patterns. */
@@ -218,7 +228,7 @@ final class DeliveryPlan {
             } else if (sub.target() instanceof SubscriptionTarget.Leaf leaf) {
                 leaves().add(sub, leaf.link(), subject);
             } else if (!isSecondOfStream(sub)) {
-                plain.add(hop(sub));
+                plain.add(hop(sub, subject));
             }
         }
 
@@ -282,7 +292,7 @@ final class DeliveryPlan {
                 return;
             }
             keepOnlyNewestStream(here, sub.queue());
-            here.computeIfAbsent(sub.queue(), key -> new ArrayList<>(4)).add(hop(sub));
+            here.computeIfAbsent(sub.queue(), key -> new ArrayList<>(4)).add(hop(sub, subject));
         }
 
         /** Call before adding a member. Those of one pattern are matched in the order in which they subscribed. */
@@ -303,15 +313,6 @@ final class DeliveryPlan {
             return filter != null
                     && filter.denies(
                             sub.rewrite() == null ? subject : sub.rewrite().rewrite(subject), denials);
-        }
-
-        private Hop hop(SubscriptionEntry sub) {
-            if (sub.rewrite() == null) {
-                return new Hop(sub, null);
-            }
-            Slice shown = new Slice();
-            shown.set(sub.rewrite().rewrite(subject).getBytes(StandardCharsets.ISO_8859_1));
-            return new Hop(sub, shown);
         }
 
         /** One place a node, even while two connections to it are there at once. */

@@ -124,7 +124,7 @@ public final class LeafInterest {
         if (sub.isRemote()) {
             return sub.leafCluster() == null ? Source.ROUTED : Source.ROUTED_LEAF;
         }
-        if (!sub.isShadow() && sub.target() instanceof SubscriptionTarget.Leaf leaf) {
+        if (!sub.isImport() && sub.target() instanceof SubscriptionTarget.Leaf leaf) {
             return leaf.link().isSpoke() ? Source.HUB : Source.LEAF;
         }
         return Source.LOCAL;

@@ -21,11 +21,16 @@ final class LeafPlan {
     /**
      * One copy of the message over a link of this node.
      *
-     * @param subject the subject in the link's account if the message is imported, else null
+     * @param subject the subject in the link's account if the message is imported or has an alias, else null
      * @param cluster messages from this cluster are left out; null for an imported message, which is new to the link
      * @param plain whether it gets every message, and not only those for which a queue group's member is chosen there
+     * @param guard null unless all its subscriptions have one
      */
-    record Link(LeafEndpoint endpoint, Slice subject, byte[] cluster, boolean plain) {
+    record Link(LeafEndpoint endpoint, Slice subject, byte[] cluster, boolean plain, InboxGuard guard) {
+        boolean admits(Envelope message) {
+            return guard == null || guard.admits(message);
+        }
+
         boolean isOriginOf(Envelope message) {
             return cluster != null && message.cameFrom(cluster);
         }
@@ -48,19 +53,20 @@ final class LeafPlan {
 
     /** Adds the subscription of a link of this node, or a shadow of one. */
     void add(SubscriptionEntry sub, LeafEndpoint endpoint, String subject) {
-        Way way = new Way(endpoint, sub.isShadow() ? sub.rewrite().rewrite(subject) : subject, sub.isShadow());
-        int index = indexes.computeIfAbsent(way, this::open);
+        Way way = new Way(endpoint, sub.isShadow() ? sub.rewrite().rewrite(subject) : subject, sub.isImport());
+        int index = indexes.computeIfAbsent(way, _ -> open(way, sub));
         Link link = links.get(index);
-        if (sub.queue() == null) {
-            links.set(index, new Link(endpoint, link.subject(), link.cluster(), true));
-        } else {
+        InboxGuard guard = sub.guard() == null ? null : link.guard();
+        links.set(
+                index, new Link(endpoint, link.subject(), link.cluster(), link.plain() || sub.queue() == null, guard));
+        if (sub.queue() != null) {
             addMember(sub.queue(), new Member(~index, link.cluster(), sub.units()));
         }
     }
 
-    private int open(Way way) {
+    private int open(Way way, SubscriptionEntry first) {
         Slice subject = null;
-        if (way.imported()) {
+        if (first.isShadow()) {
             subject = new Slice();
             subject.set(bytes(way.subject()));
         }
@@ -68,7 +74,8 @@ final class LeafPlan {
                 way.endpoint(),
                 subject,
                 way.imported() ? null : bytes(way.endpoint().peerCluster()),
-                false));
+                false,
+                first.guard()));
         return links.size() - 1;
     }
 

@@ -57,7 +57,7 @@ final class LeafRouter {
             if (chosen && (relayed || returned) && link.endpoint().relaysQueues()) {
                 message.choices().add(~i, QueueRelay.linkMark(message, returned));
             }
-            if (chosen || (link.plain() && !relayed && takes(link, message))) {
+            if (chosen ? link.admits(message) : link.plain() && !relayed && takes(link, message)) {
                 Slice subject = link.subject() == null ? message.subjectSlice() : link.subject();
                 reached += TraceSteps.toLeaf(lane, message, link.endpoint(), subject, ~i) ? 1 : 0;
             }
@@ -72,6 +72,7 @@ final class LeafRouter {
                 && (link.subject() == null || AuthorityRules.maySend(message, link.subject()))
                 && !(message.isRemote() && link.endpoint().isSpoke())
                 && !link.isOriginOf(message)
-                && !link.isIsolatedFrom(message);
+                && !link.isIsolatedFrom(message)
+                && link.admits(message);
     }
 }

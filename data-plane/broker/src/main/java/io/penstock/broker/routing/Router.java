@@ -303,7 +303,7 @@ public final class Router {
         if (message.isHidden() && !SystemSubjects.mayReceive(message, sub)) {
             return 0;
         }
-        if (sub.isShadow() && isImportedAsReserved(message, hop)) {
+        if (sub.isImport() && isImportedAsReserved(message, hop)) {
             return 0;
         }
         if (message.hidesStreamReply() && isOwnStream(sub)) {
@@ -362,6 +362,12 @@ public final class Router {
             return 0;
         }
         if (message.isNoResponders() && !receiver.request().noResponders()) {
+            return 0;
+        }
+        InboxGuard guard = sub.guard();
+        if (guard != null && !guard.admits(message)) {
+            lane.spend(receiver.permissions().work());
+            countWithheld();
             return 0;
         }
         // What the server delivers on an inbox shows the subject it was stored under, through an import too.

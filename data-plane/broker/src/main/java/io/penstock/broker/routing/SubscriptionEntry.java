@@ -11,9 +11,12 @@ import java.lang.invoke.VarHandle;
 
 /**
  * A subscription in a graph: a connection's own, a function of the server, or the shadow of one of these that stands in
- * another account.
+ * another account or under an alias.
  */
 public final class SubscriptionEntry implements Subscription {
+    /** The rewrite of a shadow that stands in its original's own account; see {@link InboxAliases}. */
+    static final SubjectRewrite FROM_ALIAS = InboxAliases::inboxBehind;
+
     private static final VarHandle REMOTE;
     private static final VarHandle REMOVED;
 
@@ -40,6 +43,12 @@ public final class SubscriptionEntry implements Subscription {
 
     /** Messages kept back; null when none. A change must invalidate the graph's caches. */
     private volatile DenyFilter filter;
+
+    /** Null unless it names an inbox that may be another user's. */
+    private volatile InboxGuard guard;
+
+    /** Read and written by its connection's {@link InboxAliases}. */
+    boolean hasAlias;
 
     /** Null unless its client has named it as the reply subject of a pull request. */
     private volatile InboxPulls pulls;
@@ -115,6 +124,16 @@ public final class SubscriptionEntry implements Subscription {
         filter = changed;
     }
 
+    /** Null if it takes all messages that its filter leaves. */
+    InboxGuard guard() {
+        InboxGuard ofOriginal = original.guard;
+        return ofOriginal == null || isAlias() ? null : ofOriginal;
+    }
+
+    void setGuard(InboxGuard changed) {
+        guard = changed;
+    }
+
     public InboxPulls pulls() {
         return pulls;
     }
@@ -177,10 +196,10 @@ public final class SubscriptionEntry implements Subscription {
                         && leaf.link().isSpoke());
     }
 
-    /** The cluster behind a leaf link that it comes from, or null. A shadow belongs to this node. */
+    /** The cluster behind a leaf link that it comes from, or null. An import belongs to this node. */
     String leafCluster() {
         if (target instanceof SubscriptionTarget.Leaf leaf) {
-            return isShadow() ? null : leaf.link().peerCluster();
+            return isImport() ? null : leaf.link().peerCluster();
         }
         return target instanceof SubscriptionTarget.Remote remote ? remote.leafCluster() : null;
     }
@@ -207,6 +226,15 @@ public final class SubscriptionEntry implements Subscription {
 
     boolean isShadow() {
         return original != this;
+    }
+
+    boolean isAlias() {
+        return rewrite == FROM_ALIAS;
+    }
+
+    /** Whether it is a shadow in another account. */
+    boolean isImport() {
+        return isShadow() && !isAlias();
     }
 
     /** Counts one more delivery, unless the subscription has reached its maximum. */

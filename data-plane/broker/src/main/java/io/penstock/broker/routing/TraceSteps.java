@@ -72,7 +72,7 @@ final class TraceSteps {
     /** Records a stream export, and says whether the importer lets the trace follow. */
     private static boolean follows(MessageTrace trace, DeliveryPlan.Hop hop) {
         SubscriptionEntry sub = hop.sub();
-        if (!sub.isShadow()) {
+        if (!sub.isImport()) {
             return true;
         }
         boolean management = sub.target() instanceof SubscriptionTarget.Client client && client.management();

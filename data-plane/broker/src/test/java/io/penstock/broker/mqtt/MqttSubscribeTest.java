@@ -99,11 +99,12 @@ class MqttSubscribeTest extends MqttFixture {
 
     @Test
     void aPresetsFilterGetsNoOtherClientsRepliesLiveOrStored() {
-        SubjectPermission preset = new SubjectPermission(List.of(">", "_INBOX.$OWN"), List.of());
+        SubjectPermission preset = new SubjectPermission(List.of(">", "_INBOX.own.>", "_INBOX.$OWN"), List.of());
         permissions = new Permissions(SubjectPermission.ALL, preset, null);
         connect(Connect.of(V5, "c"));
-        assertThat(client.subscribe(List.of("_INBOX/#", "_INBOX/+/+", "#", "_INBOX/own/#"), NO_RETAINED | 1))
-                .containsExactly(0x87, 0x87, 1, 1);
+        assertThat(client.subscribe(
+                        List.of("_INBOX/#", "_INBOX/+/+", "_INBOX/other/#", "#", "_INBOX/own/#"), NO_RETAINED | 1))
+                .containsExactly(0x87, 0x87, 0x87, 1, 1);
         Stream.of("_INBOX.other.1", "_INBOX.own.1").forEach(this::route);
         assertThat(client.receive().topic()).isEqualTo("_INBOX/own/1");
         deliver(1, 1, message("_INBOX.other.2", 1));

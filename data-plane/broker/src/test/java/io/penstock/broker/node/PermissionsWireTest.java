@@ -108,6 +108,28 @@ class PermissionsWireTest {
     }
 
     @Test
+    void anOpenInboxGetsAnAliasWithThePresetsMarkAndTakesItAlongWhenItEnds() throws Exception {
+        try (TestingServer server = start(Permissions.ALL);
+                RawClient client = server.connect("\"user\":\"u\"")) {
+            assertThat(client.exchange("SUB _INBOX.t.* 1\r\nSUB ask 2\r\nUNSUB 1 1\r\n"))
+                    .isEmpty();
+            Connection connection = server.broker.connections().getFirst();
+
+            connection.updatePermissions(of(
+                    SubjectPermission.ALL,
+                    new SubjectPermission(List.of("ask", "_INBOX.>", "_INBOX.$OWN"), List.of())));
+            // The change is on the loop's queue, which runs between two reads.
+            client.exchange("");
+
+            assertThat(client.exchange("PUB _INBOX.t.1 0\r\n\r\n")).isEmpty();
+            String alias = client.exchange("PUB ask _INBOX.t.1 0\r\n\r\n").split(" ")[3];
+            assertThat(alias).startsWith("_INBOX._user_").endsWith(".t.1");
+            assertThat(client.exchange("PUB " + alias + " 0\r\n\r\n")).isEqualTo("MSG _INBOX.t.1 1 0\r\n\r\n");
+            assertThat(connection.account().hasInterest(alias)).isFalse();
+        }
+    }
+
+    @Test
     void appliesChangedPermissionsToLiveConnections() throws Exception {
         try (TestingServer server = start(Permissions.ALL);
                 RawClient client = server.connect("\"user\":\"u\"")) {

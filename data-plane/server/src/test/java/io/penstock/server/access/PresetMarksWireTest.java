@@ -14,7 +14,6 @@ import io.penstock.claims.PresetMarks;
 import io.penstock.server.TestingClient;
 import io.penstock.server.TestingSites;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -223,11 +222,9 @@ class PresetMarksWireTest {
         edge.subscribe("_INBOX.*.*", "queue");
         Subscription all = edge.subscribe(">");
         Subscription own = edge.subscribe("_INBOX.mine.*");
+        edge.publish(API + "STREAM.INFO.EVENTS", "_INBOX.mine.1", EMPTY);
+        assertThat(own.nextMessage(PATIENCE).getSubject()).isEqualTo("_INBOX.mine.1");
         Connection hub = tenant.connect("e1", "a").nats();
-        TestingClient.eventually().until(() -> {
-            hub.publish("_INBOX.mine.1", EMPTY);
-            return own.nextMessage(Duration.ofMillis(100)) != null;
-        });
         hub.publish("_INBOX.other.1", EMPTY);
         hub.publish("users.alice.end", "_INBOX.other.2", EMPTY);
 
