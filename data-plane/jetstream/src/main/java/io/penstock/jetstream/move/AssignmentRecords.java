@@ -104,7 +104,7 @@ final class AssignmentRecords {
 
     /** Creates the stream as one that is being imported. */
     void createForImport(StreamAssignment assignment) {
-        create(assignment, Importer.creation(assignment, JetStreamJson.write(assignment.config())));
+        create(assignment, Importer.creation(assignment, assignment.created()));
     }
 
     private void create(StreamAssignment assignment, byte[] body) {

@@ -11,6 +11,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.stream.GroupStreams;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.binary.ByteReader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -72,7 +73,12 @@ public final class Exporter {
     }
 
     private CompletionStage<byte[]> messages(StreamMachine stream, PeerQuestion question) {
-        int bytes = Math.clamp(question.rest().varint(), Page.MIN_BYTES, Page.MAX_BYTES);
+        ByteReader asked = question.rest();
+        int bytes = Math.clamp(asked.varint(), Page.MIN_BYTES, Page.MAX_BYTES);
+        if (asked.hasMore() && asked.varint() != stream.created() && stream.created() != 0) {
+            return CompletableFuture.completedFuture(
+                    Page.ofCreation(stream.created()).encode());
+        }
         return new PageReader(group, leaders.coldReads(), stream, question.number(), bytes)
                 .read()
                 .thenApply(Page::encode);

@@ -15,9 +15,11 @@ import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -153,7 +155,7 @@ final class Importer implements LeaderTask {
         } else {
             lastActive = group.loop().steady();
             await(
-                    fetched != null && fetched.after == sequence ? fetched.answer : fetch(sequence),
+                    fetched != null && fetched.after == sequence ? fetched.answer : fetch(stream, sequence),
                     answer -> messages(stream, Page.decode(answer)));
         }
     }
@@ -166,11 +168,12 @@ final class Importer implements LeaderTask {
         }
     }
 
-    private CompletionStage<byte[]> fetch(long after) {
+    private CompletionStage<byte[]> fetch(StreamMachine stream, long after) {
         byte[] head = PeerQuestion.Kind.MESSAGES.encode(assignment.group(), assignment.generation(), after);
-        return send(new ByteWriter(head.length + 4)
+        return send(new ByteWriter(head.length + 14)
                 .raw(head, 0, head.length)
                 .varint(turns.pageBytes())
+                .varint(stream.created())
                 .toBytes());
     }
 
@@ -209,11 +212,15 @@ final class Importer implements LeaderTask {
     }
 
     private void messages(StreamMachine stream, Page page) {
+        if (page.created() != 0) {
+            createAgain(stream, page.created());
+            return;
+        }
         group.streams().archiveAsAtSource(stream, page.archived());
         if (page.messages().length > 0) {
             // The fence follows a page that is at the end, so nothing that was read before it counts after it.
             if (!page.atEnd() && page.last() > 0 && !turns.anyWaits(assignment.account())) {
-                ahead = new ReadAhead(page.last(), fetch(page.last()));
+                ahead = new ReadAhead(page.last(), fetch(stream, page.last()));
             }
             propose(RecordType.IMPORT, page.messages(), () -> {
                 if (page.atEnd() && life.is(State.COPYING)) {
@@ -227,6 +234,19 @@ final class Importer implements LeaderTask {
         } else {
             fence();
         }
+    }
+
+    /**
+     * A stream that was restored or adopted before 0.6.0 is older than its assignment, whose time the copy got. Shares, mirrors and
+     * standbys would take the copy for another stream.
+     */
+    private void createAgain(StreamMachine copy, long created) {
+        if (life.is(State.FINISHING)) {
+            life.transitionTo(State.COPYING);
+        }
+        group.propose(RecordType.STREAM_DELETE, copy.id(), StreamSet.deletionOf(copy), Waiter.NOBODY);
+        group.propose(RecordType.STREAM_CREATE, 0, creation(assignment, created), Waiter.NOBODY);
+        later(PAUSE);
     }
 
     private void fence() {
@@ -284,13 +304,13 @@ final class Importer implements LeaderTask {
     }
 
     /** The body of the record that makes the stream here. */
-    static byte[] creation(StreamAssignment assignment, byte[] config) {
+    static byte[] creation(StreamAssignment assignment, long created) {
         return new ByteWriter(512)
                 .text(assignment.account())
-                .block(config)
+                .block(JetStreamJson.write(assignment.config()))
                 .varint(assignment.generation())
                 .varint(assignment.version())
-                .varint(assignment.created())
+                .varint(created)
                 .bool(true)
                 .toBytes();
     }

@@ -106,6 +106,6 @@ final class PageReader {
     private void complete(boolean atEnd) {
         archive.release();
         long archived = stream.archivedBytes() > 0 ? stream.archive().lastSequence() : 0;
-        result.complete(new Page(out.toBytes(), last, atEnd, archived));
+        result.complete(new Page(out.toBytes(), last, atEnd, archived, 0));
     }
 }

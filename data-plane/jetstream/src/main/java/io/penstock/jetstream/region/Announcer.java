@@ -18,11 +18,13 @@ import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.PromotionNote;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.text.StreamBirth;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -152,7 +154,7 @@ final class Announcer implements OwnStreams.Watcher {
                         Failover.names(config).stream().map(Subjects::fromUtf8).toList());
             }
         }
-        Change change = new Change(Change.Kind.STREAM, account, stream, config, null);
+        Change change = new Change(Change.Kind.STREAM, account, stream, withBirth(account, config), null);
         put(change);
         changeListener.accept(change.key());
         if (config != null && Successor.of(config) != null && Supersession.of(config) == null) {
@@ -163,6 +165,14 @@ final class Announcer implements OwnStreams.Watcher {
         if (config != null) {
             List.copyOf(proposed.getOrDefault(change.key(), List.of())).forEach(Claim::release);
         }
+    }
+
+    /** A standby that is promoted before its first cut has only this to keep the stream's shares. */
+    private StreamConfig withBirth(String account, StreamConfig config) {
+        return config == null
+                ? null
+                : PromotionNote.BORN.set(
+                        config, StreamBirth.of(config.metadata(), streams.created(account, config.name())));
     }
 
     @Override

@@ -14,7 +14,14 @@ import io.penstock.jetstream.TestingMembers;
 import io.penstock.jetstream.TestingMessage;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Message;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.text.StreamBirth;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -51,6 +58,44 @@ class SharedStreamsClusterTest {
         assertThat(error(cluster.api("STREAM.DELETE.S", ""))).isZero();
         assertThat(error(cluster.create("S", 3, ""))).isZero();
         assertThat(error(askAsImporter())).isEqualTo(10059);
+    }
+
+    @Test
+    void aStreamThatIsOlderThanItsAssignmentKeepsItsShareInAMove() {
+        cluster.awaitGroups(4);
+        cluster.create("S", 1, "");
+        long created = restoreAsBefore06();
+        cluster.router.export = StreamBirth.description(Long.toString(created));
+        cluster.store("S.a");
+        assertThat(error(askAsImporter())).isZero();
+
+        cluster.update("S", 3, "S.>", "");
+        cluster.nodes.run(10 * SECOND);
+
+        JsonNode info = cluster.info("S");
+        assertThat(replicas(info)).hasSize(3);
+        assertThat(info.at("/state/messages").asInt()).isEqualTo(1);
+        assertThat(error(askAsImporter())).isZero();
+    }
+
+    /** Replaces S in its group with a stream that is a second older than its assignment, and returns its creation time. */
+    private long restoreAsBefore06() {
+        StreamLeader leader = cluster.members.get(cluster.leader("S")).host.stream("S");
+        StreamMachine stream = leader.machine();
+        long created = stream.created() - SECOND;
+        byte[] creation = new ByteWriter(512)
+                .text(stream.account())
+                .block(JetStreamJson.write(stream.config()))
+                .varint(stream.generation())
+                .varint(stream.version())
+                .varint(created)
+                .toBytes();
+        leader.group().loop().execute(() -> {
+            leader.group().propose(RecordType.STREAM_DELETE, stream.id(), StreamSet.deletionOf(stream), Waiter.NOBODY);
+            leader.group().propose(RecordType.STREAM_CREATE, 0, creation, Waiter.NOBODY);
+        });
+        cluster.nodes.run(2 * SECOND);
+        return created;
     }
 
     private JsonNode askAsImporter() {

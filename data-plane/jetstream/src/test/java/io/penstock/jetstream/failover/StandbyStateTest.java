@@ -12,6 +12,7 @@ import io.penstock.jetstream.state.cut.Deletions;
 import io.penstock.jetstream.state.cut.RemovalLogs;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.text.StreamBirth;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -140,6 +141,22 @@ class StandbyStateTest extends TestingFailover {
                 Integer.toString(size),
                 "Nats-Batch-Commit",
                 "1");
+    }
+
+    @Test
+    void aPromotionBeforeTheFirstCutKeepsTheBirthThatSharesName() {
+        west.stream("S", "'subjects':['s.>']");
+        String birth = Long.toString(machine(westRegion, "S").created());
+        regions.gateways.deaf.add("S");
+        settle();
+        east.stream("M", mirrorOf("S"));
+        settle();
+        failOver();
+
+        assertThat(note("M", "line")).as("what a cut leaves").isEmpty();
+        var promoted = machine(eastRegion, "M");
+        assertThat(StreamBirth.of(promoted.config().metadata(), promoted.created()))
+                .isEqualTo(birth);
     }
 
     @Test
