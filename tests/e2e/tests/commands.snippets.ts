@@ -260,6 +260,11 @@ for (const unscoped of [false, true]) {
     await expectSigned(`${await program('JavaScript', 'sign.mjs')}\nnode sign.mjs`);
     await expectSigned(`go mod init example.com/sign\n${await program('Go', 'sign.go')}\ngo run sign.go`);
     terminal.useOwnSettings();
-    await expectSigned(await copiedTab(dialog(), 'nsc'));
+    const nsc = await copiedTab(dialog(), 'nsc');
+    await expectSigned(nsc);
+    const signing = nsc.slice(nsc.indexOf('\nif '));
+    for (const id of unscoped ? [] : ['Bob', 'Élise', 'eve,id:bob', 'bob ']) {
+      expect(await terminal.run(`id='${id}'\n{ ${signing}\n} 2>&1 || true`)).toContain('nsc may change this id');
+    }
   });
 }

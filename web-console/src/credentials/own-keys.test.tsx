@@ -54,6 +54,11 @@ it('signs an id in Go without changing its case', () => {
   expect(code.join()).toContain('claims.Tags = jwt.TagList{"id:alice"}');
 });
 
+it('gives nsc only an id that it signs unchanged', () => {
+  const commands = signSnippets('ACCOUNT', false).find((tab) => tab.name === 'nsc')?.text;
+  expect(commands).toMatch(/^if .*tr -d 'a-z0-9@._-'.*; then\n {2}nsc .* --tag "id:\$id"/m);
+});
+
 it('does not offer such a group for a credential', async () => {
   const state = freightState();
   addGroup(state);

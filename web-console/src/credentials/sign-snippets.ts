@@ -62,12 +62,23 @@ func must[T any](value T, err error) T {
 }
 `;
 
+const NSC_UNSCOPED = `nsc -H keys add user alice --private-key signing.nk \\
+  --allow-pubsub 'users.alice.>' --expiry 1h
+nsc -H keys generate creds --name alice > alice.creds`;
+
+const NSC_SCOPED = `id=alice
+# nsc lowers a tag and splits it at commas, which would give one user the id of another.
+if [ "$(printf %s "$id" | LC_ALL=C tr -d 'a-z0-9@._-' | wc -c)" -eq 0 ]; then
+  nsc -H keys add user "$id" --private-key signing.nk --tag "id:$id" --expiry 1h
+  nsc -H keys generate creds --name "$id" > "$id.creds"
+else
+  echo "nsc may change this id, so sign it with a JWT library" >&2; false
+fi`;
+
 const nsc = (unscoped: boolean) => `# Download account.jwt first. The operator is only a placeholder.
 nsc -H keys add operator local
 nsc -H keys import account --file account.jwt --force
-nsc -H keys add user alice --private-key signing.nk \\
-  ${unscoped ? "--allow-pubsub 'users.alice.>'" : '--tag id:alice'} --expiry 1h
-nsc -H keys generate creds --name alice > alice.creds
+${unscoped ? NSC_UNSCOPED : NSC_SCOPED}
 `;
 
 /** Code that signs a user of the account with this public key. */
