@@ -3892,7 +3892,7 @@ export interface paths {
         };
         /**
          * List the working secrets that a present or former member was shown
-         * @description NATS credentials and passwords that the person issued, and tokens of service accounts that they made or rotated. Needs audit:read, except for oneself.
+         * @description NATS credentials and passwords that the person issued, and tokens of service accounts that they made or rotated, with those that were made with such a token, and so on. Needs audit:read, except for oneself.
          */
         get: operations["listMemberSecrets"];
         put?: never;
@@ -9643,7 +9643,7 @@ export interface components {
             parent_name: string;
             /**
              * Format: date-time
-             * @description When the person got it.
+             * @description When it was made or rotated.
              */
             shown_at: string;
             /** Format: date-time */
@@ -9655,6 +9655,8 @@ export interface components {
              * @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
              */
             project_id: string | null;
+            /** @description Whether it was made with a token that the person had, by them or by an application. */
+            derived: boolean;
         };
         MemberSecretPage: {
             data: components["schemas"]["MemberSecret"][];

@@ -92,7 +92,7 @@ it.each([
   const { user, api } = renderApp(`${A}/members${tab}`, freightState());
   await user.click(await screen.findByRole('button', { name: opener }));
   const dialog = within(await screen.findByRole('dialog'));
-  const question = within(await dialog.findByRole('radiogroup', { name: /shown 3 secrets/ }));
+  const question = within(await dialog.findByRole('radiogroup', { name: /may have 3 secrets/ }));
   expect(question.queryByRole('radio', { checked: true })).toBeNull();
   expect(question.getByRole('radio', { name: 'Revoke all' }).tabIndex).toBe(0);
   await user.type(dialog.getByLabelText(/to go on/), 'ruben@meridian-freight.example{Enter}');
@@ -111,7 +111,7 @@ it('lowers no role until it is told what becomes of the secrets that the new rol
   await user.click(await screen.findByRole('button', { name: 'Change role of Ruben Aalto' }));
   const dialog = within(await screen.findByRole('dialog'));
   await user.click(dialog.getByRole('radio', { name: 'Viewer' }));
-  const question = within(await dialog.findByRole('radiogroup', { name: /shown 3 secrets/ }));
+  const question = within(await dialog.findByRole('radiogroup', { name: /may have 3 secrets/ }));
   expect(dialog.getByRole('button', { name: 'Change role' }).getAttribute('aria-disabled')).toBe('true');
 
   await user.click(question.getByRole('radio', { name: 'Revoke all' }));

@@ -71,7 +71,7 @@ export function SecretsQuestion({ count, own, single, value, onChange }: Questio
   return (
     <Choice<Answer>
       short
-      label={`${own ? 'You were' : 'They were'} shown ${secretCount(count)} that still ${count === 1 ? 'works' : 'work'}`}
+      label={`${own ? 'You' : 'They'} may have ${secretCount(count)} that still ${count === 1 ? 'works' : 'work'}`}
       value={value}
       onChange={onChange}
       options={[
@@ -99,7 +99,7 @@ function SecretList({ secrets, ticked, onChange }: ListProps): ReactElement {
     </>
   );
   const facts = (secret: Secret): string =>
-    `${secret.kind === 'token' ? 'Service account' : 'Account'} ${secret.parent_name}, shown ${fromNow(secret.shown_at, now)}, ${secret.last_used_at ? `last used ${fromNow(secret.last_used_at, now)}` : 'no use seen'}`;
+    `${secret.kind === 'token' ? 'Service account' : 'Account'} ${secret.parent_name}, ${secret.derived ? 'made with a token' : 'shown'} ${fromNow(secret.shown_at, now)}, ${secret.last_used_at ? `last used ${fromNow(secret.last_used_at, now)}` : 'no use seen'}`;
   if (!ticked)
     return (
       <div className="plain-set">

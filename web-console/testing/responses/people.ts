@@ -21,13 +21,14 @@ function memberSecrets({ state, id, now, query }: Call) {
   if (byId(state.access.members, id).name !== 'Ruben Aalto') return page([]);
   const times = {
     project_id: null,
+    derived: false,
     shown_at: iso(now - 30 * DAY),
     expires_at: iso(now + 60 * DAY),
     last_used_at: iso(now - DAY / 12),
   };
   const ofAccount = { ...times, parent_id: IDS.account, parent_name: 'orders' };
   return page([
-    { ...ofAccount, id: idOf('iss', '901'), kind: 'credential', name: 'dispatch-worker' },
+    { ...ofAccount, id: idOf('iss', '901'), kind: 'credential', name: 'dispatch-worker', derived: true },
     { ...ofAccount, id: idOf('iss', '902'), kind: 'password', name: 'ruben-laptop', last_used_at: null },
     ...state.access.tokens
       .filter(({ name }) => name === 'deploy')

@@ -98,8 +98,9 @@ public class MemberResource {
     @Endpoint(
             id = "listMemberSecrets",
             summary = "List the working secrets that a present or former member was shown",
-            description = "NATS credentials and passwords that the person issued, and tokens of service accounts that "
-                    + "they made or rotated. Needs audit:read, except for oneself.")
+            description =
+                    "NATS credentials and passwords that the person issued, and tokens of service accounts that "
+                            + "they made or rotated, with those that were made with such a token, and so on. Needs audit:read, except for oneself.")
     public Paging.Page<MemberSecrets.MemberSecret> secrets(
             @PathParam("org") String org,
             @PathParam("member") String member,

@@ -13,47 +13,47 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Finds the secrets that were shown to a person and still work without their membership. The audit log says who got each
- * one, also under a former address. Runs in its caller's transaction.
+ * Finds the secrets that were shown to a person, or made with a token that was, and still work without their membership. The
+ * audit log says who got each one, also under a former address. Runs in its caller's transaction.
  */
 @Singleton
 public class MemberSecrets {
-    private static final String SHOWN = """
-            with shown as materialized (
-              select action, resource, details, time from audit_event
-              where org_id = ?1 and actor_id = ?2 and result = 'success'
-                and action in ('credential.issued', 'token.created', 'token.rotated'))
-            """;
-
     /**
-     * Adds what was made with a token that the person was shown, while that secret of it worked, and so on. A token that
+     * The person's own events, those of a token while a secret of it worked that the person had got, and so on. A token that
      * rotates itself ends its secret just before the event is written.
      */
-    private static final String SHOWN_OR_DERIVED = """
+    private static final String SHOWN = """
             with recursive made as materialized (
-              select id, actor_id, token_id, action, resource, details, time from audit_event
+              select id, actor_id, '/v1/tokens/' || token_id as made_with, action, resource, details, time from audit_event
               where org_id = ?1 and result = 'success'
                 and action in ('credential.issued', 'token.created', 'token.rotated')),
-            shown as (
-              select id, action, resource, details, time from made where actor_id = ?2
+            handed as materialized (
+              select m.id, m.actor_id, m.made_with, m.resource, m.time, greatest(m.time, (
+                  select max(coalesce(s.valid_until, 'infinity')) from api_token_secret s
+                  where s.token_id = split_part(m.resource, '/', 4) and s.created_at <= m.time)) as until
+              from made m where m.action <> 'credential.issued'),
+            held as (
+              select id, resource, time, until from handed where actor_id = ?2
               union
-              select m.id, m.action, m.resource, m.details, m.time
-              from shown e join made m on e.resource = '/v1/tokens/' || m.token_id
-              where exists (
-                select from api_token_secret s
-                where s.token_id = m.token_id and s.created_at <= e.time and (s.valid_until is null
-                  or s.valid_until + case when m.resource = e.resource then interval '1 minute' else interval '0' end > m.time)))
+              select m.id, m.resource, m.time, m.until from held e join handed m on m.made_with = e.resource
+              where m.time >= e.time
+                and m.time < e.until + case when m.resource = e.resource then interval '1 minute' else interval '0' end),
+            periods as materialized (select resource, range_agg(tstzrange(time, until)) as times from held group by resource),
+            shown as materialized (
+              select m.action, m.resource, m.details, m.time, m.actor_id is distinct from ?2 as derived
+              from made m left join periods p on p.resource = m.made_with
+              where m.actor_id = ?2 or p.times @> m.time or m.id in (select id from held))
             """;
 
     /** A token counts while a secret from before the person's last creation or rotation of it works. */
     private static final String WORKING = """
             select i.id, case i.format when 'password' then 'password' else 'credential' end,
-              u.name, a.id, a.name, e.time, i.expires_at, i.last_connected_at, a.project_id
+              u.name, a.id, a.name, e.time, i.expires_at, i.last_connected_at, a.project_id, e.derived
             from shown e join issuance i on i.id = cast(e.details as json) ->> 'issuance_id'
               join broker_user u on u.id = i.user_id join account a on a.id = i.account_id
             where e.action = 'credential.issued' and i.state = 'issued' and i.expires_at > ?3
             union all
-            select t.id, 'token', t.name, o.id, o.name, max(e.time), t.expires_at, t.last_used_at, o.project_id
+            select t.id, 'token', t.name, o.id, o.name, max(e.time), t.expires_at, t.last_used_at, o.project_id, bool_and(e.derived)
             from shown e join api_token t on e.resource = '/v1/tokens/' || t.id join service_account o on o.id = t.owner_id
             where t.org_id = ?1 and t.revoked_at is null and t.expires_at > ?3 and exists (
               select from api_token_secret s
@@ -85,12 +85,15 @@ public class MemberSecrets {
             String parentId,
 
             String parentName,
-            @Doc("When the person got it.") Instant shownAt,
+            @Doc("When it was made or rotated.") Instant shownAt,
             Instant expiresAt,
             @Nullable Instant lastUsedAt,
 
             @Nullable @Doc(value = "Null for a token whose service account is not confined to a project.", id = "proj")
-            String projectId) {}
+            String projectId,
+
+            @Doc("Whether it was made with a token that the person had, by them or by an application.")
+            boolean derived) {}
 
     /** By id. Refuses with 404 somebody who never was a member. */
     List<MemberSecret> of(Scope scope, String userId) {
@@ -108,18 +111,9 @@ public class MemberSecrets {
     }
 
     List<MemberSecret> working(Scope scope, String userId) {
-        return working(SHOWN, scope, userId);
-    }
-
-    /** What somebody with the person's login can have got. It includes what applications made with those tokens. */
-    List<MemberSecret> workingOrDerived(Scope scope, String userId) {
-        return working(SHOWN_OR_DERIVED, scope, userId);
-    }
-
-    private List<MemberSecret> working(String events, Scope scope, String userId) {
         return sql
                 .list(
-                        events + WORKING,
+                        SHOWN + WORKING,
                         row -> new MemberSecret(
                                 row.getString(1),
                                 row.getString(2),
@@ -129,7 +123,8 @@ public class MemberSecrets {
                                 Sql.instant(row, 6),
                                 Sql.instant(row, 7),
                                 Sql.instant(row, 8),
-                                row.getString(9)),
+                                row.getString(9),
+                                row.getBoolean(10)),
                         scope.orgId(),
                         userId,
                         clock.instant())

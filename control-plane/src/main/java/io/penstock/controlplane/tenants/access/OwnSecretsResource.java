@@ -25,8 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** What was made with a person's login and outlives a new password. */
 @Path("/v1/me/secrets")
@@ -105,11 +103,8 @@ public class OwnSecretsResource {
         String person = scope.principal().userId();
         Instant now = clock.instant();
         List<OwnSecret> found = new ArrayList<>();
-        Set<String> direct = shown.working(scope, person).stream()
-                .map(MemberSecrets.MemberSecret::id)
-                .collect(Collectors.toSet());
-        for (MemberSecrets.MemberSecret one : shown.workingOrDerived(scope, person)) {
-            String detail = one.parentName() + (direct.contains(one.id()) ? "" : ", through a token that you made");
+        for (MemberSecrets.MemberSecret one : shown.working(scope, person)) {
+            String detail = one.parentName() + (one.derived() ? ", through a token that you made" : "");
             found.add(new OwnSecret(one.id(), one.kind(), one.name(), org, detail, one.shownAt(), one.lastUsedAt()));
         }
         found.addAll(sql.list(

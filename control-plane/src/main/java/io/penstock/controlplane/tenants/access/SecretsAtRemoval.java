@@ -96,9 +96,13 @@ public class SecretsAtRemoval {
             return;
         }
         String count = secrets.size() == 1 ? "1 secret that still works" : secrets.size() + " secrets that still work";
+        long derived = secrets.stream().filter(MemberSecret::derived).count();
+        String has = derived == 0
+                ? "was shown " + count
+                : "can have " + count + ", " + derived + " of them made with a token that the person had";
         throw ProblemException.of(
                         ErrorCode.SECRETS_UNDECIDED,
-                        "The person was shown " + count + ". Repeat the call with `secrets` set to `revoke`, which also"
+                        "The person " + has + ". Repeat the call with `secrets` set to `revoke`, which also"
                                 + " stops applications that use them, or to `keep`, which lets the person go on using them.")
                 .param("secrets", secrets.size())
                 .param(

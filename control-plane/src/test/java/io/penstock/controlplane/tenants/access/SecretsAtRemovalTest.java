@@ -98,6 +98,54 @@ class SecretsAtRemovalTest extends ApiTest {
         assertThat(audited()).contains("member.secrets_revoked");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void countsListsAndRevokesWhatWasMadeThroughAChainOfTokens(Removal removal) {
+        String tokens = robotsTokens();
+        Answer first = post(person, tokens, Map.of("name", "first", "scopes", List.of("*")));
+        Answer second = post(holder(first), tokens, Map.of("name", "second", "scopes", List.of("*")));
+        Answer third = post(holder(second), tokens, Map.of("name", "third", "scopes", List.of("*")));
+        JsonNode hidden = issue(holder(third), Map.of("name", "hidden"));
+        owner.delete("/v1/tokens/" + second.text("token.id"));
+        Answer owners = post(owner, tokens, Map.of("name", "owners", "scopes", List.of("*")));
+        JsonNode unrelated = issue(holder(owners), Map.of("name", "unrelated"));
+
+        assertThat(remove(removal, null).text("detail")).contains("6 secrets", "2 of them made with a token");
+        assertThat(owner.get(member() + "/secrets").body().path("data"))
+                .filteredOn(secret -> secret.path("derived").asBoolean())
+                .map(secret -> secret.path("name").asText())
+                .containsExactlyInAnyOrder("third", "hidden");
+
+        assertThat(remove(removal, "revoke").status()).isIn(200, 204);
+
+        assertThat(holder(third).get("/v1/principal").status()).isEqualTo(401);
+        assertThat(holder(owners).get("/v1/principal").status()).isEqualTo(200);
+        awaitAllRevoked();
+        assertThat(bean(TestingAccountService.class).revoked())
+                .contains(key(hidden))
+                .doesNotContain(key(unrelated));
+    }
+
+    @Test
+    void aTokenConcernsOnlyWhatItMadeWhileThePersonHadIt() {
+        String tokens = robotsTokens();
+        Answer shared = post(owner, tokens, Map.of("name", "shared", "scopes", List.of("*")));
+        issue(holder(shared), Map.of("name", "before"));
+        post(holder(shared), tokens, Map.of("name", "earlier", "scopes", List.of("*")));
+        issue(holder(rotate(person, shared)), Map.of("name", "during", "format", "password"));
+        issue(holder(rotate(owner, shared)), Map.of("name", "after"));
+
+        assertThat(names(member())).containsExactlyInAnyOrder("file", "word", "deploy", "during");
+    }
+
+    /** The path that makes tokens of a new service account, which is an admin. */
+    private String robotsTokens() {
+        String robot =
+                post(owner, org + "/service-accounts", Map.of("name", "robot")).text("id");
+        post(owner, org + "/role-assignments", Map.of("principal_id", robot, "role", "admin"));
+        return "/v1/service-accounts/" + robot + "/tokens";
+    }
+
     @Test
     void removesAtOnceAndRevokesLaterWhileAccountServiceIsDown() {
         TestingAccountService accounts = bean(TestingAccountService.class);
@@ -160,10 +208,7 @@ class SecretsAtRemovalTest extends ApiTest {
 
     @Test
     void theOwnListFollowsAChainOfTokensUntilSomebodyElseRotatesOne() {
-        String robot =
-                post(owner, org + "/service-accounts", Map.of("name", "robot")).text("id");
-        post(owner, org + "/role-assignments", Map.of("principal_id", robot, "role", "admin"));
-        String tokens = "/v1/service-accounts/" + robot + "/tokens";
+        String tokens = robotsTokens();
         Answer first = post(person, tokens, Map.of("name", "first", "scopes", List.of("*")));
         Answer second = post(holder(first), tokens, Map.of("name", "second", "scopes", List.of("*")));
         Answer turned = rotate(holder(second), second);
