@@ -1,4 +1,4 @@
-package io.penstock.server;
+package io.penstock.server.access;
 
 import static io.penstock.server.TestingClient.PATIENCE;
 import static io.penstock.server.TestingClient.text;
@@ -9,6 +9,8 @@ import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.penstock.claims.PresetMarks;
+import io.penstock.server.TestingClient;
+import io.penstock.server.TestingSites;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
