@@ -39,11 +39,11 @@ final class InboxGuard {
     private final List<String> anyApis;
 
     /** The consumers that were found readable. Lanes may overwrite each other's entries. */
-    private final Readable[] readable = new Readable[REMEMBERED];
+    private final ReadableConsumer[] readable = new ReadableConsumer[REMEMBERED];
 
     /** @param names an ack subject without its numbers */
     @SuppressWarnings("ArrayRecordComponent") // Only its bytes are compared.
-    private record Readable(byte[] names, boolean behindLeaf) {}
+    private record ReadableConsumer(byte[] names, boolean behindLeaf) {}
 
     /** @param domain this node's JetStream domain, or null */
     InboxGuard(PublishRights rights, String domain) {
@@ -72,7 +72,7 @@ final class InboxGuard {
         boolean behindLeaf = !message.leafCluster().isEmpty();
         int length = lengthOfNames(reply);
         int slot = SubjectHash.of(reply.bytes(), reply.offset(), length) & (REMEMBERED - 1);
-        Readable known = readable[slot];
+        ReadableConsumer known = readable[slot];
         if (known != null
                 && known.behindLeaf == behindLeaf
                 && known.names.length == length
@@ -90,7 +90,7 @@ final class InboxGuard {
                 || mayAsk("CONSUMER.CREATE." + consumer, behindLeaf)
                 || mayAsk("CONSUMER.CREATE." + tokens[at], behindLeaf)) {
             byte[] names = Arrays.copyOfRange(reply.bytes(), reply.offset(), reply.offset() + length);
-            readable[slot] = new Readable(names, behindLeaf);
+            readable[slot] = new ReadableConsumer(names, behindLeaf);
             return true;
         }
         return mayAsk("CONSUMER.CREATE." + consumer + "." + message.subject(), behindLeaf);
