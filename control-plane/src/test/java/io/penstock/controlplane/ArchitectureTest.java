@@ -40,7 +40,8 @@ class ArchitectureTest {
             "recovery",
             "commerce",
             "monitoring",
-            "people");
+            "people",
+            "olddata");
 
     @Test
     void noPackageUsesAHigherLayer() {
@@ -58,7 +59,9 @@ class ArchitectureTest {
     @Test
     void everyPackageBelongsToALayer() {
         assertThat(CLASSES.stream()
-                        .map(type -> type.getPackageName().replaceFirst("\\w+$", "."))
+                        .map(type -> type.getPackageName()
+                                .replaceFirst("(?<=\\.olddata)$", ".all")
+                                .replaceFirst("\\w+$", "."))
                         .distinct())
                 .containsExactlyInAnyOrder(packages(0, LAYERS.size()));
     }

@@ -1,5 +1,11 @@
 package io.penstock.controlplane.recovery.failover;
 
+import static io.penstock.controlplane.tenants.operation.OperationState.FAILED;
+import static io.penstock.controlplane.tenants.operation.OperationState.QUEUED;
+import static io.penstock.controlplane.tenants.operation.OperationState.RUNNING;
+import static io.penstock.controlplane.tenants.operation.OperationState.SUCCEEDED;
+import static io.penstock.controlplane.tenants.operation.OperationState.WAITING;
+
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueHandler;
@@ -109,7 +115,7 @@ class AccountFailoverTask implements DueHandler {
         Stored stored = tenancy.runAs(
                 task.orgId(),
                 scope -> new Stored(operations.get(scope, task.ref()), operations.request(scope, task.ref())));
-        if (!stored.operation().state().equals("waiting")) {
+        if (stored.operation().state() != WAITING) {
             return;
         }
         AccountJob job = AccountJob.decode(stored.request());
@@ -119,7 +125,7 @@ class AccountFailoverTask implements DueHandler {
         List<Step> after = advance(task, job, age, unchanged, before);
         tenancy.runAs(task.orgId(), scope -> {
             operations.lock(scope, task.accountId());
-            if (!operations.get(scope, task.ref()).state().equals("waiting")) {
+            if (operations.get(scope, task.ref()).state() != WAITING) {
                 return null;
             }
             // After another call this run's results may be outdated. The next run sees what it has done.
@@ -147,7 +153,7 @@ class AccountFailoverTask implements DueHandler {
     /** Ends an operation whose steps have all ended. In a transaction. */
     Operations.View end(Scope scope, Operations.View operation) {
         List<String> failed = operation.steps().stream()
-                .filter(step -> step.state().equals("failed"))
+                .filter(step -> step.state() == FAILED)
                 .map(Step::name)
                 .toList();
         String action = operation.kind() + "_ended";
@@ -201,7 +207,7 @@ class AccountFailoverTask implements DueHandler {
 
     private static List<Step> failed(List<Step> steps, String error) {
         return steps.stream()
-                .map(step -> hasEnded(step) ? step : new Step(step.name(), "failed", error))
+                .map(step -> hasEnded(step) ? step : new Step(step.name(), FAILED, error))
                 .toList();
     }
 
@@ -210,7 +216,7 @@ class AccountFailoverTask implements DueHandler {
         return steps.stream()
                 .map(step -> hasEnded(step) || step.error() != null
                         ? step
-                        : new Step(step.name(), isQueued(step) ? "queued" : "waiting", error))
+                        : new Step(step.name(), isQueued(step) ? QUEUED : WAITING, error))
                 .toList();
     }
 
@@ -218,7 +224,7 @@ class AccountFailoverTask implements DueHandler {
     private static List<Step> startable(AccountJob job, List<Step> steps) {
         List<Step> queued = steps.stream().filter(AccountFailoverTask::isQueued).toList();
         Set<String> moving = steps.stream()
-                .filter(step -> isQueued(step) || step.state().equals("running"))
+                .filter(step -> isQueued(step) || step.state() == RUNNING)
                 .map(Step::name)
                 .collect(Collectors.toSet());
         int running = moving.size() - queued.size();
@@ -234,9 +240,8 @@ class AccountFailoverTask implements DueHandler {
     private Step advance(Run run, Step step) {
         StreamLine line = run.survey().streams().line(step.name()).orElseThrow();
         if (run.job().action() != AccountJob.Action.SWITCH) {
-            Optional<Operations.View> own = run.survey()
-                    .latestOperation(line)
-                    .filter(operation -> !operation.state().equals("succeeded"));
+            Optional<Operations.View> own =
+                    run.survey().latestOperation(line).filter(operation -> operation.state() != SUCCEEDED);
             if (own.isPresent()) {
                 return following(step, own.get());
             }
@@ -245,8 +250,8 @@ class AccountFailoverTask implements DueHandler {
             case Move.None none ->
                 // A return has done its part for a stream whose side stream must stay.
                 none.reason() == null || (line.live().isPresent() && run.job().action() == AccountJob.Action.RETURN)
-                        ? new Step(step.name(), "succeeded", null)
-                        : new Step(step.name(), "failed", none.reason());
+                        ? new Step(step.name(), SUCCEEDED, null)
+                        : new Step(step.name(), FAILED, none.reason());
             case Move.Wait wait -> waiting(run, step, wait.reason());
             case Move.Mirror mirror -> {
                 var _ = setup.createUnchecked(run.org(), mirror.live().account(), mirror.config(), false);
@@ -259,11 +264,11 @@ class AccountFailoverTask implements DueHandler {
                         .orElse(running(step));
             case Move.Promote promote -> {
                 promote(run.org(), promote, run.job().planned());
-                yield new Step(step.name(), "succeeded", null);
+                yield new Step(step.name(), SUCCEEDED, null);
             }
             case Move.TakeBack(Found live) -> {
                 var _ = promotions.promote(live, new PromotionRequest(null, false));
-                yield new Step(step.name(), "succeeded", null);
+                yield new Step(step.name(), SUCCEEDED, null);
             }
             case Move.FailBack failBack -> {
                 failbacks.begin(run.org(), failBack);
@@ -303,13 +308,13 @@ class AccountFailoverTask implements DueHandler {
 
     /** The step of a stream that an operation of its own works on, or has failed for. */
     private static Step following(Step step, Operations.View operation) {
-        if (operation.state().equals("failed")) {
-            return new Step(step.name(), "failed", operation.error());
+        if (operation.state() == FAILED) {
+            return new Step(step.name(), FAILED, operation.error());
         }
         return operation.steps().stream()
-                .filter(one -> one.state().equals("waiting"))
+                .filter(one -> one.state() == WAITING)
                 .findFirst()
-                .map(one -> new Step(step.name(), "waiting", one.error()))
+                .map(one -> new Step(step.name(), WAITING, one.error()))
                 .orElse(running(step));
     }
 
@@ -323,25 +328,25 @@ class AccountFailoverTask implements DueHandler {
                 run.job().action() != AccountJob.Action.SWITCH
                                 && refused.params().containsKey("err_code")
                         ? waiting(run, step, refused.getMessage())
-                        : new Step(step.name(), "failed", refused.getMessage());
-            default -> new Step(step.name(), "failed", refused.getMessage());
+                        : new Step(step.name(), FAILED, refused.getMessage());
+            default -> new Step(step.name(), FAILED, refused.getMessage());
         };
     }
 
     private static Step waiting(Run run, Step step, String reason) {
-        boolean givesUp = step.state().equals("waiting") && run.unchanged().compareTo(PATIENCE) > 0;
-        return new Step(step.name(), givesUp ? "failed" : "waiting", reason);
+        boolean givesUp = step.state() == WAITING && run.unchanged().compareTo(PATIENCE) > 0;
+        return new Step(step.name(), givesUp ? FAILED : WAITING, reason);
     }
 
     private static Step running(Step step) {
-        return new Step(step.name(), "running", null);
+        return new Step(step.name(), RUNNING, null);
     }
 
     private static boolean isQueued(Step step) {
-        return step.state().equals("queued");
+        return step.state() == QUEUED;
     }
 
     private static boolean hasEnded(Step step) {
-        return step.state().equals("succeeded") || step.state().equals("failed");
+        return step.state().hasEnded();
     }
 }

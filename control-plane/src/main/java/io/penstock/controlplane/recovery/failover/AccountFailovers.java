@@ -1,5 +1,9 @@
 package io.penstock.controlplane.recovery.failover;
 
+import static io.penstock.controlplane.tenants.operation.OperationState.QUEUED;
+import static io.penstock.controlplane.tenants.operation.OperationState.SUCCEEDED;
+import static io.penstock.controlplane.tenants.operation.OperationState.WAITING;
+
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.clients.broker.Parallel;
@@ -147,7 +151,7 @@ class AccountFailovers {
     /** The operation that this call continues or replaces. 409 if it can do neither. */
     private Optional<Latest> running(Scope scope, String account, AccountJob job) {
         Optional<Latest> running =
-                latest(scope, account).filter(one -> one.operation().state().equals("waiting"));
+                latest(scope, account).filter(one -> one.operation().state() == WAITING);
         running.filter(one -> one.job().action() != job.action()
                         && !job.replaces(one.job().action()))
                 .ifPresent(one -> {
@@ -170,20 +174,19 @@ class AccountFailovers {
         if (job.action() == AccountJob.Action.SWITCH && !job.planned()) {
             // They would take their streams back as soon as the lost region answers again.
             operations.since(scope, account, job.calledAt()).stream()
-                    .filter(one ->
-                            one.kind().equals(FailbackTask.KIND) && one.state().equals("waiting"))
+                    .filter(one -> one.kind().equals(FailbackTask.KIND) && one.state() == WAITING)
                     .forEach(one -> operations.end(scope, one.id(), replaced));
         }
 
         Map<String, Step> steps = new TreeMap<>();
         continued.stream()
                 .flatMap(one -> one.operation().steps().stream())
-                .filter(step -> step.state().equals("succeeded"))
+                .filter(step -> step.state() == SUCCEEDED)
                 .forEach(step -> steps.put(step.name(), step));
         plan.parts().stream()
                 .filter(FailoverPlan.Part::moves)
                 .map(part -> part.line().name())
-                .forEach(name -> steps.put(name, new Step(name, "queued", null)));
+                .forEach(name -> steps.put(name, new Step(name, QUEUED, null)));
         String id = continued
                 .map(Latest::operation)
                 .orElseGet(() ->
@@ -207,7 +210,7 @@ class AccountFailovers {
             setStandbyRegion(account, "");
             latest(scope, account)
                     .filter(one -> one.job().action() == AccountJob.Action.MIRROR
-                            && one.operation().state().equals("waiting"))
+                            && one.operation().state() == WAITING)
                     .ifPresent(one -> operations.end(scope, one.operation().id(), "Mirroring was turned off."));
             return Outcome.<Void>of(null).audited("account.mirroring_stopped", AccountJob.target(account), Map.of());
         });

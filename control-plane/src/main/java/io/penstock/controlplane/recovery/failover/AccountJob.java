@@ -1,7 +1,5 @@
 package io.penstock.controlplane.recovery.failover;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -21,8 +19,6 @@ record AccountJob(
         boolean republish,
         long calledAtMillis,
         Map<String, List<String>> receivers) {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     enum Action {
         MIRROR,
         SWITCH,
@@ -56,14 +52,10 @@ record AccountJob(
     }
 
     String encode() {
-        return JSON.valueToTree(this).toString();
+        return StoredRequests.write(this);
     }
 
     static AccountJob decode(String text) {
-        try {
-            return JSON.readValue(text, AccountJob.class);
-        } catch (JsonProcessingException damaged) {
-            throw new IllegalStateException("a stored request cannot be read", damaged);
-        }
+        return StoredRequests.read(text, AccountJob.class);
     }
 }

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.recovery.failover;
 
+import static io.penstock.controlplane.tenants.operation.OperationState.WAITING;
+
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
@@ -138,8 +140,7 @@ class AccountPlanner {
 
     private static Move next(AccountJob job, AccountSurveys.Survey survey, StreamLine line) {
         return survey.latestOperation(line)
-                .filter(operation -> job.action() != AccountJob.Action.SWITCH
-                        && operation.state().equals("waiting"))
+                .filter(operation -> job.action() != AccountJob.Action.SWITCH && operation.state() == WAITING)
                 .<Move>map(operation -> new Move.Wait("Operation " + operation.id() + " is working on it."))
                 .orElseGet(() -> Moves.next(job, survey.streams(), line));
     }

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.recovery.failover;
 
+import static io.penstock.controlplane.tenants.operation.OperationState.WAITING;
+
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -45,8 +47,7 @@ class AccountSurveys {
             return line.names()
                     .map(name -> operations.get(StreamKind.STREAM.path(account, name)))
                     .filter(Objects::nonNull)
-                    .max(Comparator.comparing(
-                                    (Operations.View one) -> one.state().equals("waiting"))
+                    .max(Comparator.comparing((Operations.View one) -> one.state() == WAITING)
                             .thenComparing(Operations.View::updatedAt));
         }
     }

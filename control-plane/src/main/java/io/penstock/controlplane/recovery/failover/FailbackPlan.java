@@ -1,8 +1,6 @@
 package io.penstock.controlplane.recovery.failover;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
@@ -16,21 +14,8 @@ import java.util.Optional;
  * @param lastSeq the superseded stream's, when the plan was made
  * @param away the live stream, which will be the standby
  * @param side the stream that keeps the messages from {@code keptFrom} on, and the redriven jobs; empty for none
- * @param asksBroker false when the broker did not compare the streams, so that no step waits for its answer
  */
-record FailbackPlan(
-        StandbyForm home,
-        String created,
-        long lastSeq,
-        StandbyForm away,
-        String side,
-        long keptFrom,
-        boolean asksBroker) {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
-    /** Release 0.5 fails to read such a plan and leaves its task alone. Its own begin with a name, which has no dot. */
-    private static final String FORMAT = "2.";
-
+record FailbackPlan(StandbyForm home, String created, long lastSeq, StandbyForm away, String side, long keptFrom) {
     String stream() {
         return home.name();
     }
@@ -41,7 +26,7 @@ record FailbackPlan(
 
     /** The plan with the two streams' roles exchanged, and nothing to keep aside. */
     FailbackPlan reversed() {
-        return new FailbackPlan(away, "", 0, home, "", 0, asksBroker);
+        return new FailbackPlan(away, "", 0, home, "", 0);
     }
 
     /** Reads a stored message of one of the account's streams. */
@@ -70,7 +55,7 @@ record FailbackPlan(
     }
 
     /** Whether the live stream went on from the superseded one's final state, as after a planned promotion. */
-    static boolean handedAllOver(StreamInfo old, StreamInfo live) {
+    private static boolean handedAllOver(StreamInfo old, StreamInfo live) {
         return FailoverMetadata.handedOverTo(old.config(), live.name())
                 && FailoverMetadata.promotions(live.config()) == FailoverMetadata.promotions(old.config()) + 1
                 && FailoverMetadata.skipped(live.config()).isEmpty()
@@ -109,35 +94,5 @@ record FailbackPlan(
     /** The query for the first message from a sequence on. */
     static ObjectNode next(long sequence) {
         return at(sequence).put("next_by_subj", ">");
-    }
-
-    String encode() {
-        return FORMAT + JSON.valueToTree(this);
-    }
-
-    /** Ignores what follows the plan. */
-    static FailbackPlan decode(String text) {
-        if (!text.startsWith(FORMAT)) {
-            return decodeOlder(text.split(" ", -1));
-        }
-        try {
-            return JSON.readValue(text.substring(FORMAT.length()), FailbackPlan.class);
-        } catch (JsonProcessingException damaged) {
-            throw new IllegalStateException("a stored plan cannot be read", damaged);
-        }
-    }
-
-    /** The operations of release 0.5 end with the promotion, so they need only the live stream's name. */
-    private static FailbackPlan decodeOlder(String[] parts) {
-        ObjectNode own = StandbyForm.flags(Boolean.parseBoolean(parts[9]), Boolean.parseBoolean(parts[4]))
-                .put("num_replicas", Integer.parseInt(parts[8]));
-        return new FailbackPlan(
-                new StandbyForm(parts[0], parts[3], own),
-                parts[1],
-                Long.parseLong(parts[2]),
-                new StandbyForm(parts[5], "", JsonNodeFactory.instance.objectNode()),
-                parts[6],
-                Long.parseLong(parts[7]),
-                false);
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.failover;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.support.problem.ErrorCode;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** What one run of a {@link FailbackTask} passes to the next. */
+@JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
 final class FailbackProgress {
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(2);
     /** The longest wait is 68 minutes. */
@@ -82,23 +84,5 @@ final class FailbackProgress {
 
     Duration waitAfterRefusal() {
         return AFTER_REFUSAL.multipliedBy(1L << Math.clamp(promotions - 1L, 0, MAX_DOUBLINGS));
-    }
-
-    /** One word. */
-    String encode() {
-        return comparedBelow + "," + sideState + "," + promotions + "," + keptJobs;
-    }
-
-    /** Reads the last word of a task. A new task of release 0.5 has none of this form. */
-    static FailbackProgress decode(String task) {
-        String[] parts = task.substring(task.lastIndexOf(' ') + 1).split(",", -1);
-        FailbackProgress progress = new FailbackProgress();
-        if (parts.length > 2) {
-            progress.comparedBelow = Long.parseLong(parts[0]);
-            progress.sideState = parts[1];
-            progress.promotions = Integer.parseInt(parts[2]);
-            progress.keptJobs = parts.length > 3 ? Long.parseLong(parts[3]) : 0;
-        }
-        return progress;
     }
 }

@@ -1,5 +1,10 @@
 package io.penstock.controlplane.recovery.failover;
 
+import static io.penstock.controlplane.tenants.operation.OperationState.FAILED;
+import static io.penstock.controlplane.tenants.operation.OperationState.RUNNING;
+import static io.penstock.controlplane.tenants.operation.OperationState.SUCCEEDED;
+import static io.penstock.controlplane.tenants.operation.OperationState.WAITING;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
@@ -29,8 +34,13 @@ import java.util.function.BooleanSupplier;
 
 /** Carries out a {@link FailbackPlan}, one step in each run. Each step first reads the broker, so it can be repeated. */
 @ApplicationScoped
-class FailbackTask implements DueHandler {
+public class FailbackTask implements DueHandler {
+    /** The kind of the task, whose {@code ref} is the operation's id. */
+    public static final String TASK = "failback.run";
+
+    /** The kind of the operation. */
     static final String KIND = "stream.fail_back";
+
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration RETRY = Duration.ofSeconds(5);
     /** A run that compares messages gives up its turn after this time. */
@@ -41,6 +51,9 @@ class FailbackTask implements DueHandler {
     private static final Duration CAUGHT_UP = Duration.ofMillis(1_500);
     /** The advisor warns of a standby with an older state. */
     private static final Duration CURRENT = Duration.ofMinutes(1);
+
+    /** The operation's request. */
+    record Job(FailbackPlan plan, FailbackProgress progress) {}
 
     private enum Step {
         KEEP_UNCOPIED,
@@ -102,7 +115,7 @@ class FailbackTask implements DueHandler {
 
     @Override
     public String kind() {
-        return KIND;
+        return TASK;
     }
 
     @Override
@@ -124,25 +137,23 @@ class FailbackTask implements DueHandler {
         List<String> words = steps.stream().map(Step::word).toList();
         Operations.View operation =
                 operations.queue(scope, account, KIND, StreamKind.STREAM.path(account, plan.stream()), words);
-        due.add(scope, KIND, ref(operation, plan, new FailbackProgress()), account, clock.instant());
+        operations.store(scope, operation.id(), StoredRequests.write(new Job(plan, new FailbackProgress())));
+        due.add(scope, TASK, operation.id(), account, clock.instant());
         return operation;
-    }
-
-    private static String ref(Operations.View operation, FailbackPlan plan, FailbackProgress progress) {
-        return String.join(" ", operation.id(), plan.encode(), progress.encode());
     }
 
     @Override
     public void run(DueTasks.Task task) {
-        String[] ref = task.ref().split(" ", 2);
-        FailbackPlan plan = FailbackPlan.decode(ref[1]);
-        FailbackProgress progress = FailbackProgress.decode(ref[1]);
         Operations.View operation = operation(task);
-        if (!operation.state().equals("waiting")) {
+        if (operation.state() != WAITING) {
             return;
         }
+        Job job = StoredRequests.read(
+                tenancy.runAs(task.orgId(), scope -> operations.request(scope, task.ref())), Job.class);
+        FailbackPlan plan = job.plan();
+        FailbackProgress progress = job.progress();
         Step step = operation.steps().stream()
-                .filter(one -> !one.state().equals("succeeded"))
+                .filter(one -> one.state() != SUCCEEDED)
                 .map(Step::of)
                 .findFirst()
                 .orElseThrow();
@@ -150,16 +161,16 @@ class FailbackTask implements DueHandler {
         FailbackPlan roles = step == Step.RESTORE_STANDBY && !promotes ? plan.reversed() : plan;
         String action = promotes && step != Step.RESTORE_STANDBY ? "stream.promoted" : "stream.standby_restored";
         Operations.Step outcome = clock.instant().isAfter(operation.createdAt().plus(LONGEST))
-                ? new Operations.Step(step.word(), "failed", "It did not finish within 24 hours.")
+                ? new Operations.Step(step.word(), FAILED, "It did not finish within 24 hours.")
                 : attempt(step, task, roles, progress);
         tenancy.runAs(task.orgId(), scope -> {
             record(scope, action, operation, roles, step, outcome);
-            if (operations.report(scope, operation.id(), outcome).state().equals("waiting")) {
-                due.remove(KIND, task.ref());
+            if (operations.report(scope, operation.id(), outcome).state() == WAITING) {
+                operations.store(scope, operation.id(), StoredRequests.write(job));
                 due.add(
                         scope,
-                        KIND,
-                        ref(operation, plan, progress),
+                        TASK,
+                        operation.id(),
                         task.accountId(),
                         clock.instant().plus(pause(step, outcome, progress)));
             }
@@ -168,12 +179,11 @@ class FailbackTask implements DueHandler {
     }
 
     private Operations.View operation(DueTasks.Task task) {
-        String id = task.ref().split(" ", 2)[0];
-        return tenancy.runAs(task.orgId(), scope -> operations.get(scope, id));
+        return tenancy.runAs(task.orgId(), scope -> operations.get(scope, task.ref()));
     }
 
     private static Duration pause(Step step, Operations.Step outcome, FailbackProgress progress) {
-        if (outcome.state().equals("succeeded")) {
+        if (outcome.state() == SUCCEEDED) {
             return Duration.ZERO;
         }
         if (outcome.error() == null) {
@@ -190,10 +200,10 @@ class FailbackTask implements DueHandler {
             FailbackPlan plan,
             Step step,
             Operations.Step outcome) {
-        if (outcome.state().equals("failed")) {
+        if (outcome.state() == FAILED) {
             audit.failure(
                     scope, action, operation.target(), Map.of("error", outcome.error(), "operation", operation.id()));
-        } else if (outcome.state().equals("succeeded") && step.compareTo(Step.PROMOTE) >= 0) {
+        } else if (outcome.state() == SUCCEEDED && step.compareTo(Step.PROMOTE) >= 0) {
             String role = step == Step.PROMOTE ? "origin" : "standby";
             audit.success(scope, action, operation.target(), Map.of(role, plan.live(), "operation", operation.id()));
         }
@@ -207,12 +217,12 @@ class FailbackTask implements DueHandler {
                 case PROMOTE -> promote(task, plan, progress);
                 case RESTORE_STANDBY -> restoreStandby(task, plan);
             };
-            return new Operations.Step(step.word(), done ? "succeeded" : "running", null);
+            return new Operations.Step(step.word(), done ? SUCCEEDED : RUNNING, null);
         } catch (ProblemException refused) {
             // What the broker refuses may pass. What this class refuses does not.
             boolean lasting = refused.code() == ErrorCode.STATE_CONFLICT
                     && !refused.params().containsKey("err_code");
-            return new Operations.Step(step.word(), lasting ? "failed" : "waiting", refused.getMessage());
+            return new Operations.Step(step.word(), lasting ? FAILED : WAITING, refused.getMessage());
         }
     }
 
@@ -226,7 +236,7 @@ class FailbackTask implements DueHandler {
             return false;
         }
         sides.endCopying(task.accountId(), side);
-        return !plan.asksBroker() || sides.keepJobs(task, plan, progress, slice());
+        return sides.keepJobs(task, plan, progress, slice());
     }
 
     private BooleanSupplier slice() {
@@ -245,7 +255,7 @@ class FailbackTask implements DueHandler {
             }
             requireUnchanged(old, plan);
             requireReplaced(old, live);
-            Uncopied uncopied = search.find(account, old, live, plan.asksBroker());
+            Uncopied uncopied = search.find(account, old, live);
             if (uncopied.inPlace() && standbys.demote(account, old.name())) {
                 return true;
             }
@@ -271,7 +281,7 @@ class FailbackTask implements DueHandler {
         BooleanSupplier hasTime = slice();
         FailbackPlan.Messages messages = (stream, query) -> jetStream.message(task.accountId(), stream, query);
         return progress.compare(plan, living(task, plan.side()), messages, hasTime)
-                && (!plan.asksBroker() || sides.keepJobs(task, plan, progress, hasTime))
+                && sides.keepJobs(task, plan, progress, hasTime)
                 && progress.isAbout(living(task, plan.side()));
     }
 
@@ -289,7 +299,7 @@ class FailbackTask implements DueHandler {
             var _ = jetStream.check(account, "PROMOTE." + plan.stream(), planned);
             mirror = fanOut.handOver(task.orgId(), () -> {
                 // An unplanned switch may have ended the failback while it waited for its turn.
-                if (!operation(task).state().equals("waiting")) {
+                if (operation(task).state() != WAITING) {
                     throw ProblemException.of(ErrorCode.UNAVAILABLE, "The operation has ended.");
                 }
                 progress.countPromotion();
@@ -323,7 +333,7 @@ class FailbackTask implements DueHandler {
             }
             requireReplaced(away, home);
             sides.endAllCopying(task, away.name());
-            Uncopied uncopied = search.find(account, away, home, plan.asksBroker());
+            Uncopied uncopied = search.find(account, away, home);
             if (uncopied.inPlace() && standbys.demote(account, away.name())) {
                 return false;
             }

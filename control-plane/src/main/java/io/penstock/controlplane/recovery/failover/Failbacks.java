@@ -120,7 +120,7 @@ class Failbacks {
             return Estimate.of(List.of());
         }
         requireSuccessor(old, live);
-        Uncopied uncopied = search.find(account, old, live, true);
+        Uncopied uncopied = search.find(account, old, live);
         ConsumerDifference consumers = standbys.consumers(account, old, live);
         List<CopyRoom.Need> needs = new ArrayList<>();
         if (!uncopied.inPlace() || !standbys.canDemote(account, old.name())) {
@@ -162,7 +162,7 @@ class Failbacks {
 
     /** No stream has this plan's time of creation, so the task never deletes the home. */
     private static FailbackPlan planWithoutDeletion(StandbyForm home, Found away) {
-        return new FailbackPlan(home, "", 0, StandbyForm.of(away), "", 0, true);
+        return new FailbackPlan(home, "", 0, StandbyForm.of(away), "", 0);
     }
 
     private void start(String org, String account, FailbackPlan plan, Function<Scope, Operations.View> start) {
@@ -182,10 +182,7 @@ class Failbacks {
         }
     }
 
-    /**
-     * The standby that failing back has left, if {@code mirror} asks for that one. Scripts written for release 0.5 create it
-     * themselves.
-     */
+    /** The standby that failing back has left, if {@code mirror} asks for that one. */
     Optional<Found> restoredStandby(Found origin, JsonNode mirror) {
         String name = mirror.path("name").asText();
         if (!origin.info().formerNames().contains(name)) {
@@ -232,7 +229,7 @@ class Failbacks {
         StreamInfo old = found.info();
         StreamInfo live = serving.info();
         StandbyForm home = StandbyForm.of(found);
-        Uncopied uncopied = search.find(account, old, live, true);
+        Uncopied uncopied = search.find(account, old, live);
         boolean inPlace = uncopied.inPlace() && standbys.canDemote(account, old.name());
         if (!inPlace) {
             standbys.requireRoom(account, home, old, live, uncopied.messages());
@@ -249,13 +246,7 @@ class Failbacks {
             setup.createUnchecked(org, account, SideForm.config(side, old, live, uncopied), dryRun);
         }
         FailbackPlan plan = new FailbackPlan(
-                home,
-                old.created().asText(),
-                old.lastSeq(),
-                StandbyForm.of(serving),
-                side,
-                uncopied.firstSeq(),
-                uncopied.byBroker());
+                home, old.created().asText(), old.lastSeq(), StandbyForm.of(serving), side, uncopied.firstSeq());
         return new Prepared(plan, uncopied, inPlace);
     }
 }

@@ -1,5 +1,11 @@
 package io.penstock.controlplane.recovery.failover;
 
+import static io.penstock.controlplane.tenants.operation.OperationState.FAILED;
+import static io.penstock.controlplane.tenants.operation.OperationState.RUNNING;
+import static io.penstock.controlplane.tenants.operation.OperationState.SUCCEEDED;
+import static io.penstock.controlplane.tenants.operation.OperationState.WAITING;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -32,8 +38,13 @@ import java.util.function.Predicate;
  * that is empty. A refused message stays, and the operation fails when all others are done.
  */
 @ApplicationScoped
-class RepublishTask implements DueHandler {
+public class RepublishTask implements DueHandler {
+    /** The kind of the task, whose {@code ref} is the operation's id. */
+    public static final String TASK = "republish.run";
+
+    /** The kind of the operation. */
     static final String KIND = "stream.republish_uncopied";
+
     private static final String STEP = "republish";
     /** A run gives up its turn after this time. */
     private static final Duration SLICE = Duration.ofSeconds(1);
@@ -73,28 +84,14 @@ class RepublishTask implements DueHandler {
         this.clock = clock;
     }
 
-    /** What one run passes to the next. Side streams with names before {@code side} are done. */
+    /** The operation's request: what one run passes to the next. Side streams with names before {@code side} are done. */
+    @JsonAutoDetect(fieldVisibility = JsonAutoDetect.Visibility.ANY)
     private static final class Progress {
-        private final String operation;
-        private final String stream;
-        private String side;
+        private String stream;
+        private String side = "";
         private long nextSeq;
         private long refused;
-        private String reason;
-
-        Progress(String ref) {
-            String[] parts = ref.split(" ", 6);
-            operation = parts[0];
-            stream = parts[1];
-            side = parts[2];
-            nextSeq = Long.parseLong(parts[3]);
-            refused = Long.parseLong(parts[4]);
-            reason = parts[5];
-        }
-
-        String encode() {
-            return operation + " " + stream + " " + side + " " + nextSeq + " " + refused + " " + reason;
-        }
+        private String reason = "";
 
         void refuse(long sequence, String why) {
             if (refused++ == 0) {
@@ -106,7 +103,7 @@ class RepublishTask implements DueHandler {
 
     @Override
     public String kind() {
-        return KIND;
+        return TASK;
     }
 
     @Override
@@ -118,25 +115,29 @@ class RepublishTask implements DueHandler {
     Operations.View start(Scope scope, String account, String stream) {
         Operations.View operation =
                 operations.queue(scope, account, KIND, StreamKind.STREAM.path(account, stream), List.of(STEP));
-        due.add(scope, KIND, String.join(" ", operation.id(), stream, "", "0", "0", ""), account, clock.instant());
+        Progress progress = new Progress();
+        progress.stream = stream;
+        operations.store(scope, operation.id(), StoredRequests.write(progress));
+        due.add(scope, TASK, operation.id(), account, clock.instant());
         return operation;
     }
 
     @Override
     public void run(DueTasks.Task task) {
-        Progress progress = new Progress(task.ref());
-        Operations.View operation = tenancy.runAs(task.orgId(), scope -> operations.get(scope, progress.operation));
-        if (!operation.state().equals("waiting")) {
+        Operations.View operation = tenancy.runAs(task.orgId(), scope -> operations.get(scope, task.ref()));
+        if (operation.state() != WAITING) {
             return;
         }
+        Progress progress = StoredRequests.read(
+                tenancy.runAs(task.orgId(), scope -> operations.request(scope, task.ref())), Progress.class);
         Operations.Step outcome = clock.instant().isAfter(operation.createdAt().plus(LONGEST))
                 ? failed("It did not finish within 24 hours.")
                 : attempt(task, progress);
         tenancy.runAs(task.orgId(), scope -> {
-            if (operations.report(scope, operation.id(), outcome).state().equals("waiting")) {
-                due.remove(KIND, task.ref());
+            if (operations.report(scope, operation.id(), outcome).state() == WAITING) {
+                operations.store(scope, operation.id(), StoredRequests.write(progress));
                 Instant next = clock.instant().plus(outcome.error() == null ? Duration.ZERO : AFTER_FAILURE);
-                due.add(scope, KIND, progress.encode(), task.accountId(), next);
+                due.add(scope, TASK, operation.id(), task.accountId(), next);
             }
             return null;
         });
@@ -152,15 +153,15 @@ class RepublishTask implements DueHandler {
             for (StreamInfo side :
                     sides.of(task.orgId(), task.accountId(), live.get().info())) {
                 if (side.name().compareTo(progress.side) >= 0 && !drain(task, side, live.get(), progress, end)) {
-                    return new Operations.Step(STEP, "running", null);
+                    return new Operations.Step(STEP, RUNNING, null);
                 }
             }
             return progress.refused == 0
-                    ? new Operations.Step(STEP, "succeeded", null)
+                    ? new Operations.Step(STEP, SUCCEEDED, null)
                     : failed("Messages that were refused and stay in their side stream: " + progress.refused + ". "
                             + progress.reason);
         } catch (ProblemException unanswered) {
-            return new Operations.Step(STEP, "waiting", unanswered.getMessage());
+            return new Operations.Step(STEP, WAITING, unanswered.getMessage());
         }
     }
 
@@ -255,6 +256,6 @@ class RepublishTask implements DueHandler {
     }
 
     private static Operations.Step failed(String error) {
-        return new Operations.Step(STEP, "failed", error);
+        return new Operations.Step(STEP, FAILED, error);
     }
 }

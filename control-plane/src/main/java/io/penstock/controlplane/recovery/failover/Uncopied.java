@@ -6,9 +6,8 @@ package io.penstock.controlplane.recovery.failover;
  * @param firstSeq the first such message, or the sequence behind the stream's last one
  * @param jobs redriven jobs, which only the state of a consumer holds
  * @param inPlace whether the broker can make the stream its successor's standby without a new copy
- * @param byBroker false when the broker did not compare the streams
  */
-record Uncopied(long firstSeq, long messages, long jobs, boolean inPlace, boolean byBroker) {
+record Uncopied(long firstSeq, long messages, long jobs, boolean inPlace) {
     boolean isNothing() {
         return messages == 0 && jobs == 0;
     }

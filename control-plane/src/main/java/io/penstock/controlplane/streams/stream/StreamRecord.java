@@ -19,7 +19,7 @@ public record StreamRecord(
         Instant purgeAt) {
 
     /** Whether this deleted stream is the one that the broker has now, and not another one made since under its name. */
-    boolean deleted(StreamInfo info) {
+    public boolean deleted(StreamInfo info) {
         return deletedAt != null && info.created().asText().equals(created);
     }
 }

@@ -26,7 +26,7 @@ public class StreamRecords {
         this.sql = sql;
     }
 
-    Map<String, StreamRecord> ofAccount(String account) {
+    public Map<String, StreamRecord> ofAccount(String account) {
         return sql
                 .list("select " + COLUMNS + " from stream_record where account_id = ?1", StreamRecords::read, account)
                 .stream()
@@ -51,7 +51,7 @@ public class StreamRecords {
         return name -> deleted.contains(name) || StreamKind.storesSnapshot(name);
     }
 
-    Optional<StreamRecord> find(String account, String name) {
+    public Optional<StreamRecord> find(String account, String name) {
         return sql.first(
                 "select " + COLUMNS + " from stream_record where account_id = ?1 and name = ?2",
                 StreamRecords::read,

@@ -2,12 +2,15 @@ package io.penstock.controlplane.tenants.operation;
 
 import io.penstock.controlplane.platform.tenancy.TenantEntity;
 import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Table;
 import java.time.Instant;
+import org.hibernate.annotations.DynamicUpdate;
 
 /** Something that goes on after its answer. */
 @Entity
+@DynamicUpdate
 @Table(name = "operation")
 public class OperationEntity extends TenantEntity {
     @Column(updatable = false)
@@ -15,8 +18,8 @@ public class OperationEntity extends TenantEntity {
 
     public String kind;
 
-    /** queued, running, waiting, succeeded or failed. */
-    public String state;
+    @Convert(converter = OperationState.Column.class)
+    public OperationState state;
 
     public String target;
 
@@ -26,7 +29,7 @@ public class OperationEntity extends TenantEntity {
     /** The account's generation that the broker must have reached before the last step is done. */
     public long generation;
 
-    /** What it was asked to do, in a form that its kind defines; null for most kinds. */
+    /** JSON of what it was asked to do and how far it is, in a form that its kind defines; null for most kinds. */
     public String request;
 
     public String createdBy;

@@ -1,5 +1,11 @@
 package io.penstock.controlplane.tenants.operation;
 
+import static io.penstock.controlplane.tenants.operation.OperationState.FAILED;
+import static io.penstock.controlplane.tenants.operation.OperationState.QUEUED;
+import static io.penstock.controlplane.tenants.operation.OperationState.RUNNING;
+import static io.penstock.controlplane.tenants.operation.OperationState.SUCCEEDED;
+import static io.penstock.controlplane.tenants.operation.OperationState.WAITING;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -54,21 +60,14 @@ public class Operations {
     /** A step; `error` says why it waits. */
     @Schema(name = "OperationStep")
     public record Step(
-            String name,
-
-            @Doc(values = {"queued", "running", "waiting", "succeeded", "failed"})
-            String state,
-
-            @Nullable String error) {}
+            String name, OperationState state, @Nullable String error) {}
 
     /** An operation as it is shown. */
     @Schema(name = "Operation")
     public record View(
             @Doc(id = "op") String id,
             @Doc("Such as account.delete.") String kind,
-
-            @Doc(values = {"queued", "running", "waiting", "succeeded", "failed"})
-            String state,
+            OperationState state,
 
             @Doc(value = "Path of what it works on.", format = "uri-reference")
             String target,
@@ -81,8 +80,8 @@ public class Operations {
 
     /** Notes an operation whose `changed` is done and whose `syncing` waits for the broker. */
     public View start(Scope scope, AccountEntity account, String kind, String changed, String syncing) {
-        List<Step> steps = List.of(new Step(changed, "succeeded", null), new Step(syncing, "running", null));
-        return insert(scope, account, kind, "running", "/v1/accounts/" + account.id, steps);
+        List<Step> steps = List.of(new Step(changed, SUCCEEDED, null), new Step(syncing, RUNNING, null));
+        return insert(scope, account, kind, RUNNING, "/v1/accounts/" + account.id, steps);
     }
 
     /** Notes an operation that a due task carries out. It is `waiting`, because the account's generation ends a running one. */
@@ -92,9 +91,9 @@ public class Operations {
                 scope,
                 accounts.any(scope, accountId),
                 kind,
-                "waiting",
+                WAITING,
                 target,
-                steps.stream().map(name -> new Step(name, "queued", null)).toList());
+                steps.stream().map(name -> new Step(name, QUEUED, null)).toList());
     }
 
     /** 409 while a queued operation works on the target. Locks the account until the transaction ends. */
@@ -102,10 +101,11 @@ public class Operations {
         lock(scope, accountId);
         OperationEntity open = operations
                 .find(
-                        "orgId = ?1 and accountId = ?2 and target = ?3 and state = 'waiting'",
+                        "orgId = ?1 and accountId = ?2 and target = ?3 and state = ?4",
                         scope.orgId(),
                         accountId,
-                        target)
+                        target,
+                        WAITING)
                 .firstResult();
         if (open != null) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Operation " + open.id + " is still working on it.");
@@ -133,18 +133,24 @@ public class Operations {
     public List<View> since(Scope scope, String accountId, Instant time) {
         return operations
                 .list(
-                        "orgId = ?1 and accountId = ?2 and (state = 'waiting' or updatedAt >= ?3) order by id",
+                        "orgId = ?1 and accountId = ?2 and (state = ?4 or updatedAt >= ?3) order by id",
                         scope.orgId(),
                         accountId,
-                        time)
+                        time,
+                        WAITING)
                 .stream()
                 .map(row -> view(scope, row))
                 .toList();
     }
 
-    /** What {@link #replace} has stored. */
+    /** What {@link #store} or {@link #replace} has stored. */
     public String request(Scope scope, String id) {
         return operations.get(scope, id).request;
+    }
+
+    /** Replaces the request of a queued operation. */
+    public void store(Scope scope, String id, String request) {
+        operations.get(scope, id).request = request;
     }
 
     /** Replaces the request and all steps of a queued operation. Unlike {@link #report}, it never ends the operation. */
@@ -159,7 +165,7 @@ public class Operations {
     /** @param error null if it has succeeded */
     public View end(Scope scope, String id, String error) {
         OperationEntity row = operations.get(scope, id);
-        row.state = error == null ? "succeeded" : "failed";
+        row.state = error == null ? SUCCEEDED : FAILED;
         row.error = error;
         row.updatedAt = clock.instant();
         return view(scope, row);
@@ -177,7 +183,7 @@ public class Operations {
                 .toList();
         row.steps = write(steps);
         row.updatedAt = clock.instant();
-        if (step.state().equals("failed") || steps.getLast().state().equals("succeeded")) {
+        if (step.state() == FAILED || steps.getLast().state() == SUCCEEDED) {
             row.state = step.state();
             row.error = step.error();
         }
@@ -185,7 +191,7 @@ public class Operations {
     }
 
     private View insert(
-            Scope scope, AccountEntity account, String kind, String state, String target, List<Step> steps) {
+            Scope scope, AccountEntity account, String kind, OperationState state, String target, List<Step> steps) {
         OperationEntity row = new OperationEntity();
         row.id = ids.next("op");
         row.orgId = scope.orgId();
@@ -206,16 +212,16 @@ public class Operations {
     /** As it stands now: an operation that the broker has caught up with is settled in passing. */
     public View view(Scope scope, OperationEntity row) {
         List<Step> steps = new ArrayList<>(read(row.steps));
-        if ("running".equals(row.state)) {
+        if (row.state == RUNNING) {
             AccountEntity account = accounts.any(scope, row.accountId);
             Step last = steps.removeLast();
             if (account.observedGeneration >= row.generation) {
-                steps.add(new Step(last.name(), "succeeded", null));
-                row.state = "succeeded";
+                steps.add(new Step(last.name(), SUCCEEDED, null));
+                row.state = SUCCEEDED;
                 row.steps = write(steps);
                 row.updatedAt = clock.instant();
             } else {
-                steps.add(new Step(last.name(), "running", account.syncError));
+                steps.add(new Step(last.name(), RUNNING, account.syncError));
             }
         }
         return new View(

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -14,6 +15,7 @@ import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamOpened;
 import io.penstock.controlplane.tenants.operation.Operations;
 import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.TenantWithBroker;
 import io.penstock.support.problem.ErrorCode;
@@ -30,6 +32,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * M in the west has superseded S after sequence 2, and S has two more messages. The test runs each step itself: its
@@ -56,13 +60,19 @@ class FailbackTest extends TenantWithBroker {
                 'penstock.skipped_sequences':'3-1000002','penstock.promoted_state_at':'2030-01-01T00:00:00Z'}""");
         broker.report(account, "M", "cluster:{name:'west'}");
         broker.report(account, "S", SUPERSEDED);
-        // Nodes of release 0.5 do not answer it.
-        answers.fail("STREAM.UNCOPIED.S", ErrorCode.BROKER_TIMEOUT);
+        for (String stream : List.of("S", "M")) {
+            answers.on("STREAM.UNCOPIED." + stream, request -> {
+                StreamInfo old = info(stream);
+                long first = Math.max(request.body().path("start_seq").asLong(), old.firstSeq());
+                return "first_seq:%d,messages:%d"
+                        .formatted(first, Math.clamp(old.lastSeq() - first + 1, 0, old.messages()));
+            });
+        }
     }
 
     @AfterEach
     void dropTheTask() throws SQLException {
-        force("delete from due_task where kind = 'stream.fail_back' and");
+        force("delete from due_task where kind = 'failback.run' and");
     }
 
     @Test
@@ -105,8 +115,7 @@ class FailbackTest extends TenantWithBroker {
         answers.on("STREAM.CHECK_PROMOTE.S", "config:{}");
         answers.on("STREAM.PROMOTE.S", error(409, 10003, "the mirror is behind"), "config:{name:'S'}");
         assertThat(assertStep("succeeded succeeded waiting queued")).contains("behind");
-        assertThat(FailbackProgress.decode(task("stream.fail_back").ref()).encode())
-                .endsWith(",1,0");
+        assertThat(request()).contains("\"promotions\":1");
         assertStep("succeeded succeeded succeeded queued");
         assertThat(answers.bodies("STREAM.PROMOTE.S")).containsExactly(json("planned:true"), json("planned:true"));
         assertHas(audited("stream.promoted").getFirst(), "result:'success',details:{origin:'M'}");
@@ -125,9 +134,6 @@ class FailbackTest extends TenantWithBroker {
         assertStep("succeeded succeeded succeeded succeeded");
         assertThat(tenant.api().get(operation).text("state")).isEqualTo("succeeded");
         assertHas(audited("stream.standby_restored").getFirst(), "result:'success',details:{standby:'M'}");
-        assertThat(answers.requests("STREAM.UNCOPIED.S"))
-                .as("one for each request")
-                .hasSize(2);
     }
 
     @Test
@@ -207,12 +213,9 @@ class FailbackTest extends TenantWithBroker {
     }
 
     @Test
-    void redrivenJobsThatOlderNodesDoNotHandOutPreventTheFailback() {
-        ok(post("/streams/S/consumers", "name:'w'"));
-        broker.status(account, "S.w", "{\"pending\":[{\"redriven\":true}]}");
-        Answer answer = post(FAIL_BACK, "");
-        assertThat(refused(answer)).isEqualTo("unavailable");
-        assertThat(answer.text("detail")).contains("w of S has redriven jobs");
+    void nothingBeginsWhileTheBrokerDoesNotCompareTheStreams() {
+        answers.fail("STREAM.UNCOPIED.S", ErrorCode.BROKER_TIMEOUT);
+        assertThat(refused(post(FAIL_BACK, ""))).isEqualTo("broker_timeout");
         assertThat(bean(JetStream.class).streamNames(account, null)).containsExactly("M", "S");
     }
 
@@ -276,6 +279,43 @@ class FailbackTest extends TenantWithBroker {
         assertStep("succeeded succeeded succeeded succeeded");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5", "0.6.0"})
+    void aFailbackThatAnEarlierReleaseBeganGoesOn(String release) throws SQLException {
+        begin();
+        copyToSide(4);
+        assertStep("succeeded queued queued queued");
+        String created = info("S").created().asText();
+        String packed = release.equals("0.5")
+                ? "S %s 4 default true M %s 3 1 false 3,,2".formatted(created, side)
+                : """
+                  2.{"home":{"name":"S","region":"default","own":{"metadata":{"penstock.single_replica":null,\
+                  "penstock.deletion_protection":"true"},"num_replicas":1}},"created":"%s","lastSeq":4,\
+                  "away":{"name":"M","region":"west","own":{"placement":{"tags":["a b"]}}},"side":"%s","keptFrom":3,\
+                  "asksBroker":true} 3,,2,0""".formatted(created, side);
+        force("update operation set request = null where");
+        force("update due_task set kind = 'stream.fail_back', due_at = now(), ref = ref || ' " + packed
+                + "' where kind = 'failback.run' and");
+
+        String state = Await.until(Duration.ofMinutes(1), () -> {
+            String now = tenant.api().get(operation).text("steps.1.state");
+            return now.equals("queued") ? null : now;
+        });
+        assertThat(state).isEqualTo("succeeded");
+        assertHas(
+                broker.config(account, "S"),
+                "mirror:{name:'M'},num_replicas:1,metadata:{'penstock.deletion_protection':'true'}");
+        assertThat(request()).contains("\"promotions\":2");
+        assertThat(select("select kind from due_task where")).doesNotContain("stream.fail_back");
+    }
+
+    private String request() {
+        return bean(Tenancy.class)
+                .runAs(
+                        tenant.org(),
+                        scope -> bean(Operations.class).request(scope, operation.replace("/v1/operations/", "")));
+    }
+
     private void replaceS() {
         begin();
         copyToSide(4);
@@ -325,8 +365,8 @@ class FailbackTest extends TenantWithBroker {
                 "live one gone", () -> answers.fail("STREAM.INFO.M", ErrorCode.NOT_FOUND), "M was deleted");
 
         begin();
-        task(Duration.ofHours(23)).run(task("stream.fail_back"));
-        task(Duration.ofHours(24)).run(task("stream.fail_back"));
+        task(Duration.ofHours(23)).run(task(FailbackTask.TASK));
+        task(Duration.ofHours(24)).run(task(FailbackTask.TASK));
         assertThat(assertStep("succeeded failed queued queued")).contains("24 hours");
         assertThat(answers.requests("STREAM.DELETE.S")).isEmpty();
     }
@@ -339,9 +379,9 @@ class FailbackTest extends TenantWithBroker {
         assertThat(assertStep("succeeded failed queued queued")).as(when).contains(reason);
         broker.report(account, "S", SUPERSEDED);
         answers.forget("STREAM.INFO.M");
-        String ref = task("stream.fail_back").ref();
+        String ref = task(FailbackTask.TASK).ref();
         bean(Tenancy.class).runAs(tenant.org(), _ -> {
-            bean(DueTasks.class).remove("stream.fail_back", ref);
+            bean(DueTasks.class).remove(FailbackTask.TASK, ref);
             return null;
         });
     }
@@ -360,7 +400,7 @@ class FailbackTest extends TenantWithBroker {
 
     /** Runs the task once, checks the states of the steps, and returns the operation as text. */
     private String assertStep(String states) {
-        task.run(task("stream.fail_back"));
+        task.run(task(FailbackTask.TASK));
         JsonNode now = tenant.api().get(operation).body();
         assertThat(String.join(" ", now.path("steps").findValuesAsText("state")))
                 .as("%s", now)

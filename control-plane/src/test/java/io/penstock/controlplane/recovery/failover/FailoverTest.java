@@ -193,7 +193,13 @@ class FailoverTest {
         assertThat(FailbackPlan.firstUncopied(at(10), live, sameUpToFour)).isEqualTo(5);
     }
 
-    private static final FailbackPlan PLAN = FailbackPlan.decode("O  10 east false M SIDE 8 3 false");
+    private static final FailbackPlan PLAN = new FailbackPlan(
+            new StandbyForm("O", "east", StandbyForm.flags(false, false)),
+            "",
+            10,
+            new StandbyForm("M", "west", StandbyForm.flags(false, false)),
+            "SIDE",
+            8);
 
     /** One run, which has time for one message. */
     private static boolean compare(FailbackProgress progress, List<Integer> old, List<Integer> side) {
@@ -213,20 +219,21 @@ class FailoverTest {
         return progress.compare(PLAN, new StreamInfo(info), messages, () -> false);
     }
 
+    private static FailbackProgress stored(FailbackProgress progress) {
+        return StoredRequests.read(StoredRequests.write(progress), FailbackProgress.class);
+    }
+
     private static int runsToCompare(FailbackProgress from, List<Integer> old, List<Integer> side) {
         int runs = 1;
         for (FailbackProgress progress = from; !compare(progress, old, side); runs++) {
-            progress = FailbackProgress.decode(PLAN.encode() + " " + progress.encode());
+            progress = stored(progress);
         }
         return runs;
     }
 
     @Test
     void onlyASideStreamWithGapsIsComparedMessageByMessage() {
-        assertThat(runsToCompare(
-                        FailbackProgress.decode("O  10 east false M SIDE 8 3 false"),
-                        List.of(7, 8, 9, 10, 11),
-                        List.of(8, 9, 10, 11)))
+        assertThat(runsToCompare(new FailbackProgress(), List.of(7, 8, 9, 10, 11), List.of(8, 9, 10, 11)))
                 .isEqualTo(2);
         assertThat(runsToCompare(new FailbackProgress(), List.of(8, 10, 11), List.of(8, 10, 11)))
                 .isEqualTo(4);
@@ -266,7 +273,7 @@ class FailoverTest {
         for (int seconds : List.of(2, 4, 8, 16, 32, 64, 128, 256, 512, 1024, 2048, 4096, 4096)) {
             progress.countPromotion();
             assertThat(progress.waitAfterRefusal()).hasSeconds(seconds);
-            progress = FailbackProgress.decode(progress.encode());
+            progress = stored(progress);
         }
     }
 
@@ -276,15 +283,6 @@ class FailoverTest {
         StreamInfo guarded = new StreamInfo(
                 json("{'config':{'metadata':{'penstock.deletion_protection':'true'}},'state':{'last_seq':10}}"));
         assertThatThrownBy(() -> FailbackTask.requireUnchanged(guarded, PLAN)).hasMessageContaining("has changed");
-    }
-
-    @Test
-    void aPlanOfThePreviousReleaseKeepsTheOriginsThreeReplicas() throws JsonProcessingException {
-        StreamInfo live = new StreamInfo(
-                json("{'config':{'name':'M','num_replicas':1,'metadata':{'penstock.single_replica':'true'}}}"));
-        JsonNode mirror = FailbackPlan.decode(PLAN.encode()).home().mirrorOf(live);
-        assertThat(mirror.get("num_replicas").asInt()).isEqualTo(3);
-        assertThat(mirror.at("/metadata/penstock.single_replica").asBoolean()).isFalse();
     }
 
     @Test

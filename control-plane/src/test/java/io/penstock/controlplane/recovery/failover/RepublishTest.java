@@ -16,6 +16,7 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamSetup;
 import io.penstock.controlplane.tenants.operation.Operations;
+import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TenantWithBroker;
@@ -64,7 +65,7 @@ class RepublishTest extends TenantWithBroker {
 
     @AfterEach
     void dropTheTask() throws SQLException {
-        force("delete from due_task where kind = 'stream.republish_uncopied' and");
+        force("delete from due_task where kind = 'republish.run' and");
     }
 
     private void finishTheFailback() {
@@ -77,7 +78,7 @@ class RepublishTest extends TenantWithBroker {
     }
 
     private JsonNode run() {
-        task.run(task("stream.republish_uncopied"));
+        task.run(task(RepublishTask.TASK));
         return tenant.api().get(operation).body();
     }
 
@@ -128,6 +129,23 @@ class RepublishTest extends TenantWithBroker {
                         .distinct())
                 .singleElement()
                 .isNotNull();
+    }
+
+    @Test
+    void aTaskOfTheLastReleaseGoesOnWhereItWas() throws SQLException {
+        store("s.a", "refused", Map.of());
+        store("s.b", "next", Map.of());
+        finishTheFailback();
+        begin();
+        force("update operation set request = null where");
+        force("update due_task set kind = 'stream.republish_uncopied', due_at = now(), ref = ref || ' S " + SIDE
+                + " 2 1 The first is 1: too large' where kind = 'republish.run' and");
+
+        String error = Await.until(
+                Duration.ofMinutes(1),
+                () -> tenant.api().get(operation).body().path("error").textValue());
+        assertThat(error).endsWith("side stream: 1. The first is 1: too large");
+        assertThat(List.of(info("S").messages(), info(SIDE).messages())).containsOnly(1L);
     }
 
     @Test

@@ -25,8 +25,8 @@ class StandbyFormTest {
 
     private static JsonNode comesBack(String own, String live) {
         StandbyForm form = StandbyForm.of(new StreamAccess.Found("acct", stream("S", "east", own, ""), false));
-        FailbackPlan stored =
-                FailbackPlan.decode(new FailbackPlan(form, "", 0, form, "", 0, true).encode() + " 0,,0,0");
+        FailbackPlan stored = StoredRequests.read(
+                StoredRequests.write(new FailbackPlan(form, "", 0, form, "", 0)), FailbackPlan.class);
         return stored.home().mirrorOf(stream("M", "west", live, ""));
     }
 

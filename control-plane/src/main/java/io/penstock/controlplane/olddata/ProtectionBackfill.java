@@ -1,4 +1,4 @@
-package io.penstock.controlplane.streams.stream;
+package io.penstock.controlplane.olddata;
 
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
@@ -6,6 +6,7 @@ import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.streams.stream.StreamRecords;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
