@@ -424,7 +424,7 @@ class AlertsTest extends ApiTest {
     }
 
     @Test
-    void newKindsFireTheirRulesAndAreHiddenFromEarlierReleases() throws Exception {
+    void kindsOfALaterReleaseAreSkippedAndKept() throws Exception {
         List<String> kinds = List.of("consumer_stuck", "no_standby");
         for (String kind : kinds) {
             api.post(tenant.accountPath() + "/alert-rules", Map.of("name", kind, "findings", List.of(kind)));
@@ -437,15 +437,23 @@ class AlertsTest extends ApiTest {
         assertThat(alerts().findValuesAsText("kind")).containsExactlyInAnyOrderElementsOf(kinds);
         assertThat(api.get(tenant.accountPath() + "/findings").body().findValuesAsText("kind"))
                 .containsAll(kinds);
-        assertThat(PostgresResource.force("""
-                        update advisor_state set omitted = 0
-                        where findings || incidents ~ 'consumer_stuck|no_standby' or new_findings ~ 'no_standby'
-                        or id in (select account_id from alert_rule where (condition::jsonb - 'full')::text ~ 'stuck'
-                            or (condition::jsonb - 'latest')::text ~ 'no_standby'
-                            or (name in ('consumer_stuck', 'no_standby') and condition::jsonb ->> 'stream' is null)
-                            or (name = 'no_standby' and condition::jsonb #>> '{full,stream}' is null))"""))
-                .as("rows that an earlier release would fail on or misread")
-                .isZero();
+
+        String account = " = '" + tenant.account() + "'";
+        PostgresResource.force(
+                "update advisor_state set findings = replace(findings, 'no_standby', 'later_kind') where id" + account);
+        PostgresResource.force("update alert_rule set condition = replace(condition, 'no_standby', 'later_kind')"
+                + " where account_id" + account);
+        PostgresResource.force(
+                "update alert set kind = 'later_kind' where kind = 'no_standby' and account_id" + account);
+        assertThat(api.get(tenant.accountPath() + "/findings").body().findValuesAsText("kind"))
+                .contains("consumer_stuck")
+                .doesNotContain("later_kind", "no_standby");
+
+        sampled(960, SampleOf.account(960, promoted));
+        assertThat(alerts().findValuesAsText("kind")).containsExactlyInAnyOrder("consumer_stuck", "later_kind");
+        assertThat(alerts().findValuesAsText("state")).containsOnly("firing");
+        assertThat(PostgresResource.force("update advisor_state set omitted = 0 where findings ~ 'later_kind'"))
+                .isOne();
     }
 
     @Test

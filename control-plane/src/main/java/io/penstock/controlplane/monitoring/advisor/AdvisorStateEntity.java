@@ -28,13 +28,4 @@ public class AdvisorStateEntity extends TenantEntity {
 
     /** JSON list of {@link Review.Entry}. */
     public String findings;
-
-    /** As {@link #findings}, for the kinds that are {@linkplain FindingKind#isNew stored apart}. */
-    public String newFindings;
-
-    /** As {@link #findings}, for the {@linkplain FindingKind#isLatest latest kinds}. */
-    public String latestFindings;
-
-    /** More findings, which only release 0.3.0 writes here. */
-    public String incidents;
 }

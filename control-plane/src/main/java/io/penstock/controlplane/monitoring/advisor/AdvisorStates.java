@@ -1,5 +1,6 @@
 package io.penstock.controlplane.monitoring.advisor;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.support.sql.Sql;
@@ -8,7 +9,6 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Reads and writes the advisor's rows, in the caller's transaction. */
@@ -50,8 +50,9 @@ public class AdvisorStates {
     }
 
     List<Review.Entry> entries(AdvisorStateEntity row) {
-        return Stream.of(row.findings, row.incidents, row.newFindings, row.latestFindings)
-                .flatMap(stored -> Stream.of(json.read(stored, Review.Entry[].class)))
+        return stored(row)
+                .filter(AdvisorStates::isKnown)
+                .map(entry -> json.read(entry, Review.Entry.class))
                 .sorted(Review.WORST_FIRST)
                 .toList();
     }
@@ -69,24 +70,27 @@ public class AdvisorStates {
         return new Review(entries(row), json.read(row.trends, Review.Memory.class));
     }
 
+    /** Entries of a later release's kinds stay, so that their dismissals outlast a rolling upgrade. */
     void store(AdvisorStateEntity row, Review review) {
-        row.findings = stored(review, kind -> !kind.isNew());
-        row.incidents = "[]";
-        row.newFindings = stored(review, kind -> kind.isNew() && !kind.isLatest());
-        row.latestFindings = stored(review, FindingKind::isLatest);
+        row.findings = json.write(Stream.<Object>concat(
+                        review.entries().stream().limit(MAX_FINDINGS),
+                        stored(row).filter(entry -> !isKnown(entry)))
+                .toList());
         row.trends = json.write(review.memory());
     }
 
-    private String stored(Review review, Predicate<FindingKind> kinds) {
-        return json.write(review.entries().stream()
-                .limit(MAX_FINDINGS)
-                .filter(entry -> kinds.test(entry.finding().kind()))
-                .toList());
+    private Stream<JsonNode> stored(AdvisorStateEntity row) {
+        return json.read(row.findings, JsonNode.class).valueStream();
+    }
+
+    private static boolean isKnown(JsonNode entry) {
+        return FindingKind.of(entry.at("/finding/kind").asText()).isPresent();
     }
 
     private AdvisorStateEntity blank() {
         AdvisorStateEntity row = new AdvisorStateEntity();
         row.settings = "{}";
+        row.findings = "[]";
         store(row, Review.NONE);
         return row;
     }

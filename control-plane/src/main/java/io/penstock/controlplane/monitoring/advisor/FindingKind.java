@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.penstock.controlplane.platform.tenancy.Permission;
+import java.util.Optional;
 
 /** What the advisor looks for, with the permissions to see and to dismiss it. */
 public enum FindingKind {
@@ -54,22 +55,17 @@ public enum FindingKind {
         this.write = write;
     }
 
+    /** Empty for a kind that only a later release knows. */
+    public static Optional<FindingKind> of(String code) {
+        return Codes.find(FindingKind.class, code);
+    }
+
     public Permission read() {
         return read;
     }
 
     Permission write() {
         return write;
-    }
-
-    /** Release 0.4.0 fails on reading these kinds, so they are stored apart from the others. */
-    public boolean isNew() {
-        return compareTo(RETENTION_NEAR) >= 0;
-    }
-
-    /** Release 0.5 fails on reading these kinds too, so they are stored in a third place. */
-    public boolean isLatest() {
-        return compareTo(NO_STANDBY) >= 0;
     }
 
     /** Whether a mild case is advice and a worse one a warning. */

@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import jakarta.inject.Singleton;
 
@@ -20,6 +21,10 @@ public class StoredJson {
         } catch (JsonProcessingException damaged) {
             throw new IllegalStateException("a stored " + type.getSimpleName() + " cannot be read", damaged);
         }
+    }
+
+    <T> T read(JsonNode part, Class<T> type) {
+        return json.convertValue(part, type);
     }
 
     public String write(Object value) {

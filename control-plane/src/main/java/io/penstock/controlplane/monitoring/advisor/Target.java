@@ -56,7 +56,7 @@ public record Target(
         return new Target(type, kind.name(stream), stream, null);
     }
 
-    /** It has the account's type, because the previous release fails on an alert whose target has an unknown one. */
+    /** In the API, a connector is a target of the type {@code account} that has an id. */
     public static Target ofConnector(String id, String name) {
         return new Target(Type.ACCOUNT, name, null, id);
     }

@@ -95,7 +95,7 @@ class Alerting {
     }
 
     private void evaluate(AccountEntity account, RuleEntity rule, List<AlertEntity> open, Condition.Seen seen) {
-        Condition condition = Condition.read(rule.condition, json);
+        Condition condition = json.read(rule.condition, Condition.class);
         Instant now = seen.sample().sample().time();
         Set<String> kept = new HashSet<>();
         for (AlertEntity alert : open) {

@@ -22,13 +22,8 @@ public class ChannelEntity extends TenantEntity {
 
     public String name;
 
-    /** EMAIL or WEBHOOK, the only types that the previous release can read. */
     @Enumerated(EnumType.STRING)
-    private Type type;
-
-    /** SLACK or PAGERDUTY for a webhook in that format; else null. */
-    @Enumerated(EnumType.STRING)
-    private Type format;
+    public Type type;
 
     /** The e-mail address or the URL; of Slack's URL only the origin. */
     public String target;
@@ -55,13 +50,4 @@ public class ChannelEntity extends TenantEntity {
     public Instant createdAt;
 
     public Instant updatedAt;
-
-    Type type() {
-        return format == null ? type : format;
-    }
-
-    void type(Type type) {
-        this.type = type == Type.EMAIL ? Type.EMAIL : Type.WEBHOOK;
-        format = type == this.type ? null : type;
-    }
 }

@@ -42,7 +42,7 @@ public class ChannelRepository extends TenantRepository<ChannelEntity> {
 
     /** Mail goes only to a present member or to a confirmed address. */
     boolean mayReceive(ChannelEntity channel) {
-        return channel.type() != ChannelEntity.Type.EMAIL
+        return channel.type != ChannelEntity.Type.EMAIL
                 || channel.confirmed
                 || sql.exists(
                         "select 1 from membership m join app_user u on u.id = m.user_id"

@@ -406,16 +406,16 @@ public class ChannelResource {
 
     /** A URL's path may hold a receiver's secret, so only who may change the channel sees it. */
     private NotificationChannel view(Scope scope, ChannelEntity row, String secret) {
-        boolean byMail = row.type() == ChannelEntity.Type.EMAIL;
+        boolean byMail = row.type == ChannelEntity.Type.EMAIL;
         boolean whole = byMail || scope.rights().allows(Permission.ACCOUNTS_WRITE, null);
         String target = whole ? row.target : WebhookUrl.parse(row.target).origin();
         return new NotificationChannel(
                 row.id,
                 row.orgId,
                 row.name,
-                Codes.of(row.type()),
+                Codes.of(row.type),
                 byMail ? target : null,
-                byMail || row.type() == ChannelEntity.Type.SLACK ? null : target,
+                byMail || row.type == ChannelEntity.Type.SLACK ? null : target,
                 row.enabled,
                 rows.mayReceive(row),
                 secret,

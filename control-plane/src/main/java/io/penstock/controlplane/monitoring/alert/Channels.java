@@ -94,7 +94,7 @@ class Channels {
         row.id = ids.next("chan");
         row.orgId = scope.orgId();
         row.name = Names.display(name);
-        row.type(type);
+        row.type = type;
         row.target = to.target();
         if (to.secret() != null) {
             secrets.keep(row, to.secret());
@@ -142,7 +142,7 @@ class Channels {
     }
 
     Changed rotateSecret(Scope scope, ChannelEntity row) {
-        if (row.type() != ChannelEntity.Type.WEBHOOK) {
+        if (row.type != ChannelEntity.Type.WEBHOOK) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Only a webhook has a signing secret.");
         }
         String secret = secrets.newKey(row);
@@ -194,7 +194,7 @@ class Channels {
 
     /** The log gets no URL's path, which may hold a receiver's secret. */
     void record(Scope scope, String verb, ChannelEntity row) {
-        String to = row.type() == ChannelEntity.Type.EMAIL
+        String to = row.type == ChannelEntity.Type.EMAIL
                 ? row.target
                 : WebhookUrl.parse(row.target).origin();
         audit.success(

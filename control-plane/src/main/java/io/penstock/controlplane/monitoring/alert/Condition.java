@@ -1,6 +1,5 @@
 package io.penstock.controlplane.monitoring.alert;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.monitoring.advisor.Codes;
@@ -9,7 +8,6 @@ import io.penstock.controlplane.monitoring.advisor.Finding;
 import io.penstock.controlplane.monitoring.advisor.FindingKind;
 import io.penstock.controlplane.monitoring.advisor.Review;
 import io.penstock.controlplane.monitoring.advisor.SampleIndex;
-import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.monitoring.advisor.Target;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.streams.stream.LiveStreams;
@@ -17,19 +15,18 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * When a rule fires: on findings if {@code metric} is null, else on a threshold. Pure.
  *
- * @param findings empty for every finding but advice
+ * @param findings codes of {@link FindingKind}, which may be a later release's; empty for every finding but advice
  * @param stream null for every stream, like {@code consumer}
  * @param threshold in the metric's unit; null when {@code thresholdPercent} is set
  * @param duration how long the condition must hold, in the API's form
  */
 record Condition(
-        List<FindingKind> findings,
+        List<String> findings,
         Metric metric,
         String stream,
         String consumer,
@@ -70,36 +67,6 @@ record Condition(
         }
     }
 
-    static Condition read(String stored, StoredJson json) {
-        ObjectNode fields = json.read(stored, ObjectNode.class);
-        // Release 0.3.0 nests under "whole".
-        String widest = Stream.of("latest", "full", "whole")
-                .filter(fields::has)
-                .map(nested -> fields.get(nested).toString())
-                .findFirst()
-                .orElse(stored);
-        return json.read(widest, Condition.class);
-    }
-
-    /** A condition with kinds that an earlier release cannot read is nested in one without them. */
-    String stored(StoredJson json) {
-        ObjectNode fields = json.read(json.write(without(FindingKind::isNew)), ObjectNode.class);
-        if (findings.stream().anyMatch(FindingKind::isNew)) {
-            fields.putPOJO("full", without(FindingKind::isLatest));
-        }
-        if (findings.stream().anyMatch(FindingKind::isLatest)) {
-            fields.putPOJO("latest", this);
-        }
-        return json.write(fields);
-    }
-
-    private Condition without(Predicate<FindingKind> unknown) {
-        List<FindingKind> known = findings.stream().filter(unknown.negate()).toList();
-        // An empty list means every kind, so it is paired with a name that no stream can have.
-        String named = known.isEmpty() && !findings.isEmpty() ? "." : stream;
-        return new Condition(known, metric, named, consumer, below, threshold, thresholdPercent, duration);
-    }
-
     /** The subjects for which the condition may hold now. */
     Stream<Subject> candidates(Seen seen) {
         if (metric == null) {
@@ -121,6 +88,10 @@ record Condition(
     State state(Subject subject, Seen seen) {
         if (!coversInAnyStream(subject) || (stream != null && !coversStream(subject.target(), seen))) {
             return new State.Ended(AlertEntity.Resolution.RULE_CHANGED);
+        }
+        if (metric == null && FindingKind.of(subject.kind()).isEmpty()) {
+            // A replica of a later release has raised this alert, and only such a replica can judge it.
+            return new State.Unknown();
         }
         Target target = subject.target();
         // A stream without a leader has no state, which is a finding itself.
@@ -161,9 +132,8 @@ record Condition(
         Target target = subject.target();
         boolean kind = metric != null
                 ? metric.code().equals(subject.kind())
-                : Codes.find(FindingKind.class, subject.kind())
-                        .filter(one -> findings.isEmpty() || findings.contains(one))
-                        .isPresent();
+                : Codes.find(Metric.class, subject.kind()).isEmpty()
+                        && (findings.isEmpty() || findings.contains(subject.kind()));
         return kind && (consumer == null || (target.type() == Target.Type.CONSUMER && consumer.equals(target.name())));
     }
 

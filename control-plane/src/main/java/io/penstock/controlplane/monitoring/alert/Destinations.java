@@ -62,12 +62,12 @@ class Destinations {
 
     /** Null if the form changes nothing. A new URL needs the routing key again, or it could be used to read the stored one. */
     Destination ofChanged(ChannelEntity channel, Form form) {
-        refuseOtherFields(channel.type(), form);
-        if (channel.type() == ChannelEntity.Type.PAGERDUTY
+        refuseOtherFields(channel.type, form);
+        if (channel.type == ChannelEntity.Type.PAGERDUTY
                 && (form.url() == null || channel.target.equals(form.url().strip()))) {
             return form.routingKey() == null ? null : new Destination(channel.target, routingKey(form));
         }
-        return given(form).isEmpty() ? null : ofNew(channel.type(), form);
+        return given(form).isEmpty() ? null : ofNew(channel.type, form);
     }
 
     private static void refuseOtherFields(ChannelEntity.Type type, Form form) {

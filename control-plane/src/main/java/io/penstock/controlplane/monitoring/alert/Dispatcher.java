@@ -112,7 +112,7 @@ class Dispatcher {
     }
 
     private static Duration interval(ChannelEntity channel) {
-        return channel.type() == ChannelEntity.Type.SLACK ? SLACK_INTERVAL : Duration.ZERO;
+        return channel.type == ChannelEntity.Type.SLACK ? SLACK_INTERVAL : Duration.ZERO;
     }
 
     private void pause(String channelId, Duration time) {
@@ -146,7 +146,7 @@ class Dispatcher {
             finish(row, DeliveryEntity.State.DROPPED, obstacle.get());
             return new Claim(row, null);
         }
-        boolean byMail = channel.type() == ChannelEntity.Type.EMAIL;
+        boolean byMail = channel.type == ChannelEntity.Type.EMAIL;
         if (!byMail && row.attempts > 0 && !quotas.take(row.orgId, Quotas.Kind.RETRIES)) {
             row.error = quotas.exhausted(Quotas.Kind.RETRIES);
             row.dueAt = quotas.nextDay();

@@ -27,7 +27,7 @@ class Quotas {
         RETRIES;
 
         static Kind of(ChannelEntity channel) {
-            return channel.type() == ChannelEntity.Type.EMAIL ? MAILS : WEBHOOKS;
+            return channel.type == ChannelEntity.Type.EMAIL ? MAILS : WEBHOOKS;
         }
     }
 

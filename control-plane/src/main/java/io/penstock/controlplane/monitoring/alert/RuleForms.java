@@ -26,8 +26,8 @@ final class RuleForms {
 
     static Condition condition(RuleResource.AlertRuleCreate form) {
         Metric metric = form.metric() == null ? null : Codes.parse(Metric.class, "metric", form.metric());
-        List<FindingKind> findings = Objects.requireNonNullElse(form.findings(), List.<String>of()).stream()
-                .map(code -> Codes.parse(FindingKind.class, "findings", code))
+        List<String> findings = Objects.requireNonNullElse(form.findings(), List.<String>of()).stream()
+                .map(code -> Codes.parse(FindingKind.class, "findings", code).code())
                 .distinct()
                 .toList();
         boolean below =

@@ -8,7 +8,6 @@ import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.monitoring.advisor.AdvisorStates;
 import io.penstock.controlplane.monitoring.advisor.Codes;
-import io.penstock.controlplane.monitoring.advisor.FindingKind;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.monitoring.history.Samples;
 import io.penstock.controlplane.platform.api.Doc;
@@ -320,7 +319,7 @@ public class RuleResource {
                 .distinct()
                 .toList();
         RuleForms.refuseIf(!known.containsAll(wanted), "channel_ids", "the organisation has no such channel");
-        row.condition = RuleForms.condition(form).stored(json);
+        row.condition = json.write(RuleForms.condition(form));
         row.name = Names.display(form.name());
         row.enabled = !Boolean.FALSE.equals(form.enabled());
         row.channelIds = wanted;
@@ -342,7 +341,7 @@ public class RuleResource {
     }
 
     private Condition condition(RuleEntity row) {
-        return Condition.read(row.condition, json);
+        return json.read(row.condition, Condition.class);
     }
 
     private AlertRule view(RuleEntity row, Function<Condition, List<String>> warned) {
@@ -352,7 +351,7 @@ public class RuleResource {
                 row.accountId,
                 row.name,
                 row.enabled,
-                condition.findings().stream().map(FindingKind::code).toList(),
+                condition.findings(),
                 Codes.of(condition.metric()),
                 condition.stream(),
                 condition.consumer(),

@@ -46,7 +46,11 @@ class RuleWarnings {
         if (!dependsOnStreams(rule)) {
             return Optional.empty();
         }
-        if (!rule.findings().isEmpty() && rule.findings().stream().noneMatch(kind -> canMatch(rule, kind))) {
+        if (!rule.findings().isEmpty()
+                && rule.findings().stream()
+                        .noneMatch(code -> FindingKind.of(code)
+                                .map(kind -> canMatch(rule, kind))
+                                .orElse(true))) {
             return cannotFire(
                     "none of its kinds of finding is about a " + (rule.consumer() == null ? "stream." : "consumer."));
         }

@@ -53,7 +53,7 @@ class Sender {
 
     Outcome send(ChannelEntity channel, DeliveryEntity delivery) {
         try {
-            return switch (channel.type()) {
+            return switch (channel.type) {
                 case EMAIL -> mail(channel, delivery);
                 case WEBHOOK -> withSecret(channel, key -> signed(channel, delivery, key));
                 case SLACK -> withSecret(channel, url -> slack(delivery, new String(url, StandardCharsets.UTF_8)));

@@ -67,10 +67,7 @@ class AddressErasure {
                 """, org, address, NO_ADDRESS);
         // A dismissed finding names who dismissed it.
         sql.update("""
-                update advisor_state
-                set findings = replace(findings, ?2, ?3), new_findings = replace(new_findings, ?2, ?3),
-                    latest_findings = replace(latest_findings, ?2, ?3)
-                where org_id = ?1 and strpos(findings || new_findings || latest_findings, ?2) > 0
+                update advisor_state set findings = replace(findings, ?2, ?3) where org_id = ?1 and strpos(findings, ?2) > 0
                 """, org, "\"by\":\"" + who.email() + "\"", "\"by\":\"" + NO_NAME + "\"");
     }
 }

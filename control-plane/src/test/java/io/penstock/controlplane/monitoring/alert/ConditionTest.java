@@ -130,8 +130,7 @@ class ConditionTest {
                         sample))
                 .endsWith("the limit of 1 MB.");
         assertThat(warning(
-                        new Condition(List.of(FindingKind.CREDENTIAL_UNUSED), null, "S", null, false, null, null, "0s"),
-                        sample))
+                        new Condition(List.of("credential_unused"), null, "S", null, false, null, null, "0s"), sample))
                 .endsWith("is about a stream.");
     }
 
@@ -240,7 +239,7 @@ class ConditionTest {
     @ParameterizedTest
     @CsvSource({"CONSUMER_STUCK, , false", "CONSUMER_STUCK, C, false", "STREAM_FULL, , false", "STREAM_FULL, C, true"})
     void aFindingOnAStreamNeverFiresForAConsumer(FindingKind kind, String reader, boolean warns) {
-        var rule = new Condition(List.of(kind), null, "S", reader, false, null, null, "0s");
+        var rule = new Condition(List.of(kind.code()), null, "S", reader, false, null, null, "0s");
         assertThat(warning(rule, account(0, stream("", "", consumer("", "")))))
                 .isEqualTo(warns ? "The rule cannot fire: none of its kinds of finding is about a consumer." : "");
     }
