@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.PlanTest;
 import io.penstock.controlplane.testing.ApiClient.Answer;
-import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingAccountService;
@@ -13,7 +12,6 @@ import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -57,9 +55,8 @@ class ArchiveTest extends PlanTest {
     }
 
     @Test
-    void accountsDivideTheArchiveOfANewPlanVersion() throws SQLException {
+    void accountsDivideTheArchiveOfANewPlanVersion() {
         Tenant tenant = Tenant.signedUp(base, "archive-pool");
-        asOfAnEarlierRelease(tenant);
         assertExceeds(setLimits(tenant, tenant.account(), Map.of(LIMIT, 1)), LIMIT);
 
         plans.change(tenant.org(), entitlement -> {
@@ -78,11 +75,10 @@ class ArchiveTest extends PlanTest {
     }
 
     @Test
-    void anUnlimitedAccountOfAnEarlierReleaseKeepsAnArchiveOnItsFirstPlan() throws SQLException {
+    void anUnlimitedAccountKeepsAnArchiveOnItsFirstPlan() {
         billing.configured(false);
         Tenant tenant = Tenant.signedUp(base, "archive-unlimited");
         billing.configured(true);
-        asOfAnEarlierRelease(tenant);
         assertThat(used(tenant, LIMIT)).isEqualTo(-1);
 
         allow(tenant, LIMIT, GIB);
@@ -109,11 +105,6 @@ class ArchiveTest extends PlanTest {
             entitlement.withObject("plan_limits").put(LIMIT, archiveBytes);
         });
         feed.refresh(tenant.org());
-    }
-
-    private static void asOfAnEarlierRelease(Tenant tenant) throws SQLException {
-        PostgresResource.force(
-                "update account set archive_bytes = null, chosen_limits = null where id = '" + tenant.account() + "'");
     }
 
     private void awaitTag(Tenant tenant, long bytes) {

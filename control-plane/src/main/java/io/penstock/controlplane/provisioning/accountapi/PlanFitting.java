@@ -238,7 +238,7 @@ public class PlanFitting implements DueHandler {
         AccountLimits limits = views.limits(row);
         return new LimitsDraft(
                 limits,
-                ChosenLimits.of(row, limits),
+                ChosenLimits.of(row),
                 measured,
                 sharing.imports(row.id).size(),
                 sharing.exports(row.id).size());
@@ -256,7 +256,6 @@ public class PlanFitting implements DueHandler {
         if (row.deletedAt == null && AccountShare.of(before).exceeds(AccountShare.of(after))) {
             shares.holdShare(scope, row);
         }
-        ChosenLimits.store(row, ChosenLimits.of(row, before));
         row.storeLimits(after, json);
         row.updatedAt = clock.instant();
         changes.touch(scope, row);

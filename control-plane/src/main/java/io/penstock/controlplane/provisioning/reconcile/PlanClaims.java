@@ -29,11 +29,11 @@ final class PlanClaims {
         if (account.pooled) {
             tags.add(POOLED_TAG);
         }
-        // Without the tag, an account of an earlier release keeps the content of its generation.
-        if (account.archiveLimit() != account.impliedArchiveLimit()) {
-            tags.add(ARCHIVE_TAG + account.archiveLimit());
+        // A tag that says nothing would change the content of generations that account-service has already.
+        if (account.archiveBytes != account.impliedArchiveLimit()) {
+            tags.add(ARCHIVE_TAG + account.archiveBytes);
         }
-        if (account.planTags != null && !account.planTags.isEmpty()) {
+        if (!account.planTags.isEmpty()) {
             tags.addAll(List.of(account.planTags.split(",")));
         }
         if (restriction != null) {

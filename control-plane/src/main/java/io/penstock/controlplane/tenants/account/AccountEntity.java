@@ -30,8 +30,7 @@ public class AccountEntity extends TenantEntity {
     /** JSON of {@link AccountLimits#withoutArchive}. */
     public String limits;
 
-    /** Null in an account that an earlier release made: see {@link #archiveLimit}. */
-    public Long archiveBytes;
+    public long archiveBytes;
 
     /** See {@link ChosenLimits}. */
     public String chosenLimits = "";
@@ -42,8 +41,8 @@ public class AccountEntity extends TenantEntity {
     /** The plan's rates, lowered by spent budgets. They are copied here because account-service takes only one content for each generation. */
     public RateLimits planRateLimits = RateLimits.NONE;
 
-    /** See {@code Entitlement.tags}; separated by commas. Null in an account that an earlier release made. */
-    public String planTags;
+    /** See {@code Entitlement.tags}; separated by commas. */
+    public String planTags = "";
 
     /** Null for the default region. */
     public String homeRegion;
@@ -94,10 +93,6 @@ public class AccountEntity extends TenantEntity {
     public Instant createdAt;
 
     public Instant updatedAt;
-
-    public long archiveLimit() {
-        return archiveBytes == null ? impliedArchiveLimit() : archiveBytes;
-    }
 
     /** What the broker allows when the claims name no archive limit. */
     public long impliedArchiveLimit() {

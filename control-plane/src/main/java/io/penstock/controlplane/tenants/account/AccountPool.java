@@ -13,15 +13,12 @@ import io.penstock.controlplane.tenants.plan.PooledAccounts;
 import io.penstock.controlplane.tenants.plan.Room;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 
 /** Keeps accounts within their organisation's pool and standing. Every method runs in its caller's transaction. */
 @ApplicationScoped
 public class AccountPool implements PooledAccounts {
-    private static final Duration AFTER_UPGRADE = Duration.ofHours(1);
-
     private final Pool pool;
     private final AccountRepository accounts;
     private final AccountViews views;
@@ -175,25 +172,18 @@ public class AccountPool implements PooledAccounts {
             String restriction = entitlement.restrictionOf(row.projectId);
             boolean same = Objects.equals(restriction, row.restriction);
             RateLimits rates = entitlement.ratesOf(row.projectId);
-            boolean sameTags = entitlement.tags().equals(Objects.requireNonNullElse(row.planTags, ""));
-            if (!sameTags && row.planTags == null) {
-                // During an upgrade, a process of the previous release may send this generation without the tags.
-                due.add(scope, "account.sign", row.id, row.id, clock.instant().plus(AFTER_UPGRADE));
-            }
             if (!same
-                    || !sameTags
+                    || !entitlement.tags().equals(row.planTags)
                     || row.pooled != entitlement.boundsJetStream()
                     || !rates.equals(row.planRateLimits)) {
                 long generation = queue.touch(scope.orgId(), row.id);
                 accounts.update(
                         "restriction = ?1, restrictionGeneration = ?2, pooled = ?3, planRateLimits = ?4,"
-                                + " archiveBytes = ?5, planTags = ?6 where id = ?7",
+                                + " planTags = ?5 where id = ?6",
                         restriction,
                         same ? row.restrictionGeneration : generation,
                         entitlement.boundsJetStream(),
                         rates,
-                        // An implied archive limit would change with `pooled`.
-                        row.archiveLimit(),
                         entitlement.tags(),
                         row.id);
             }

@@ -50,7 +50,7 @@ public class AccountViews {
     public AccountLimits limits(AccountEntity row) {
         try {
             ObjectNode stored = json.readValue(row.limits, ObjectNode.class);
-            return json.treeToValue(stored.put(Limit.ARCHIVE_BYTES.code(), row.archiveLimit()), AccountLimits.class);
+            return json.treeToValue(stored.put(Limit.ARCHIVE_BYTES.code(), row.archiveBytes), AccountLimits.class);
         } catch (JsonProcessingException damaged) {
             throw new IllegalStateException("stored limits cannot be read", damaged);
         }

@@ -12,17 +12,7 @@ import java.util.stream.Collectors;
 public final class ChosenLimits {
     private ChosenLimits() {}
 
-    /** In an account of an earlier release, every limit that differs from that release's defaults counts as chosen. */
-    public static Set<Limit> of(AccountEntity row, AccountLimits limits) {
-        if (row.chosenLimits == null) {
-            Set<Limit> unusual = differing(AccountLimits.initial(), limits);
-            // The second and third account on the Free plan got a quarter of the usual share.
-            Amounts usual = AccountShare.of(AccountLimits.initial());
-            Amounts own = AccountShare.of(limits);
-            unusual.removeIf(limit -> limit.pooled() && own.get(limit) == usual.get(limit) / 4);
-            unusual.remove(Limit.ARCHIVE_BYTES);
-            return unusual;
-        }
+    public static Set<Limit> of(AccountEntity row) {
         List<String> names = List.of(row.chosenLimits.split(","));
         Set<Limit> chosen = EnumSet.allOf(Limit.class);
         chosen.removeIf(limit -> !names.contains(limit.code()));
@@ -38,16 +28,13 @@ public final class ChosenLimits {
 
     /** Clients send unchanged values back, so only a different value is a choice. Null takes a choice back. */
     public static void patched(AccountEntity row, JsonNode given, AccountLimits before, AccountLimits after) {
-        Set<Limit> old = of(row, before);
         Set<Limit> chosen = differing(before, after);
-        chosen.addAll(old);
+        chosen.addAll(of(row));
         chosen.removeIf(limit -> given.findPath(limit.code()).isNull());
-        if (!chosen.equals(old) || !before.equals(after)) {
-            store(row, chosen);
-        }
+        store(row, chosen);
     }
 
-    public static void store(AccountEntity row, Set<Limit> chosen) {
+    private static void store(AccountEntity row, Set<Limit> chosen) {
         row.chosenLimits = chosen.stream().map(Limit::code).sorted().collect(Collectors.joining(","));
     }
 

@@ -8,7 +8,6 @@ import io.penstock.controlplane.commerce.billingapi.UseReports;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;
-import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingAccountService;
@@ -17,7 +16,6 @@ import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -77,10 +75,9 @@ class PlanChangeTest extends PlanTest {
     }
 
     @Test
-    void defaultsOfAnEarlierReleaseGrowAndLimitsGivenAtCreationDoNot() throws SQLException {
+    void defaultsGrowAndChosenLimitsDoNot() {
         Tenant tenant = Tenant.signedUp(base, "earlier");
         succeeded(setLimits(tenant, tenant.account(), Map.of("connections", 7)));
-        PostgresResource.force("update account set chosen_limits = null where id = '" + tenant.account() + "'");
         String second = create(tenant, Map.of("payload_bytes", MIB));
 
         move(tenant, PRO);
