@@ -5,6 +5,7 @@ import io.penstock.localstack.home.Published;
 import io.penstock.localstack.home.Secrets;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.home.StackHome;
+import io.penstock.localstack.olddata.OldPorts;
 import io.penstock.localstack.service.Stack;
 import io.penstock.localstack.trial.OwnAddress;
 import java.nio.file.Path;
@@ -29,12 +30,16 @@ final class HomeOption {
         return stack(startedState());
     }
 
-    /** Fails if nothing was ever started in this home. */
+    /** Fails unless {@code up} has prepared this home. */
     StackState startedState() {
         StackHome folder = home();
         StackState state = StackState.load(folder.state());
         if (state == null) {
             throw new StackException("nothing was started in " + folder.root() + ": run " + folder.command("up"));
+        }
+        if (OldPorts.lackSome(state.ports())) {
+            throw new StackException("an earlier release made " + folder.root() + ": run " + folder.command("down")
+                    + ", then " + folder.command("up"));
         }
         return state;
     }

@@ -134,13 +134,7 @@ final class StatusCommand implements Callable<Integer> {
         }
         System.out.printf(
                 "%nConsole %s  Clients %s  WebSocket %s  MQTT %s  Leaf nodes %s  Monitoring %s  Mail %s%n",
-                view.console(),
-                view.client(),
-                view.websocket(),
-                view.mqtt() == null ? "-" : view.mqtt(),
-                view.leaf() == null ? "-" : view.leaf(),
-                view.monitor(),
-                view.mail());
+                view.console(), view.client(), view.websocket(), view.mqtt(), view.leaf(), view.monitor(), view.mail());
         if (view.regions().size() > 1) {
             view.regions()
                     .forEach(region -> System.out.printf(

@@ -6,6 +6,7 @@ import io.penstock.localstack.home.Programs;
 import io.penstock.localstack.home.Secrets;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.home.StackHome;
+import io.penstock.localstack.olddata.OldPorts;
 import io.penstock.localstack.service.Demo;
 import io.penstock.localstack.service.Stack;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ final class UpCommand implements Callable<Integer> {
             throw new StackException("this stack was made with --regions "
                     + state.ports().regions() + " and keeps that; another number needs another --home");
         }
-        state = new StackState(state.ports().completed(), state.services());
+        state = new StackState(OldPorts.completed(state.ports()), state.services());
         Path root = Programs.launchedFrom();
         Preflight.check(root, folder, state);
         Stack stack = new Stack(root, folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));

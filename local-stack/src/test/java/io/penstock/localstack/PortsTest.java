@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.olddata.OldPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -12,10 +13,10 @@ import org.junit.jupiter.api.Test;
 class PortsTest {
     @Test
     void defaultPortsAreAllDifferent() {
-        assertThat(Ports.defaults(3, 1).completed().byUse().values())
+        assertThat(Ports.defaults(3, 1).byUse().values())
                 .doesNotHaveDuplicates()
                 .hasSize(30);
-        assertThat(Ports.defaults(3, 2).completed().byUse().values())
+        assertThat(Ports.defaults(3, 2).byUse().values())
                 .doesNotHaveDuplicates()
                 .hasSize(58);
     }
@@ -29,13 +30,14 @@ class PortsTest {
                   {"client":20020,"websocket":20021,"monitor":20022,"routes":20023,"peers":20024}]}
                 """, Ports.class);
 
-        Ports completed = released.completed();
+        assertThat(OldPorts.lackSome(released)).isTrue();
+        Ports completed = OldPorts.completed(released);
 
         assertThat(completed.console()).isEqualTo(20000);
         assertThat(completed.connectors()).hasSize(1);
         assertThat(completed.regions()).isEqualTo(1);
         assertThat(completed.byUse().values()).doesNotHaveDuplicates().doesNotContain(0);
-        assertThat(completed.completed()).isEqualTo(completed);
+        assertThat(OldPorts.completed(completed)).isEqualTo(completed);
     }
 
     @Test

@@ -23,8 +23,8 @@ import java.util.stream.IntStream;
  * @param keycloak identity provider
  * @param keycloakHealth its health endpoint
  * @param accountService internal REST of the account-service
- * @param billing internal REST of billing; 0 in the state of a release without billing
- * @param connectors health and metrics of each region's connector worker; empty in the state of a release without them
+ * @param billing internal REST of billing
+ * @param connectors health and metrics of each region's connector worker
  * @param nodes those of the broker nodes, in the order of their names
  * @param regions how many regions share the nodes evenly, in that order
  */
@@ -61,7 +61,7 @@ public record Ports(
 
     /**
      * The ports a person expects: 4222 and on for clients, 7422 and on for leaf nodes, 8222 and on for monitoring, 8080 for
-     * the console. {@link #completed} chooses the MQTT ports, because an installed Mosquitto often holds 1883.
+     * the console. MQTT gets 1883 and on only where they are free, because an installed Mosquitto often holds one.
      *
      * @param nodes in each region
      */
@@ -83,6 +83,7 @@ public record Ports(
     }
 
     private static List<NodePorts> defaultNodes(int nodes, int regions) {
+        Set<Integer> taken = new HashSet<>();
         return IntStream.range(0, nodes * regions)
                 .mapToObj(i -> new NodePorts(
                         4222 + i,
@@ -92,7 +93,7 @@ public record Ports(
                         6322 + i,
                         DEFAULT_LEAF + i,
                         regions > 1 ? 7222 + i : 0,
-                        0))
+                        choose(DEFAULT_MQTT + i, taken)))
                 .toList();
     }
 
@@ -131,37 +132,13 @@ public record Ports(
         return port;
     }
 
-    /** These ports, with free ones for billing, connectors, leaf nodes and MQTT if an earlier release chose them. */
-    public Ports completed() {
-        Set<Integer> taken = new HashSet<>(byUse().values());
-        int forBilling = billing == 0 ? choose(DEFAULT_BILLING, taken) : billing;
-        List<Integer> ofWorkers = new ArrayList<>(connectors);
-        while (ofWorkers.size() < regions) {
-            ofWorkers.add(choose(DEFAULT_CONNECTORS + ofWorkers.size(), taken));
-        }
-        List<NodePorts> ofNodes = new ArrayList<>();
-        for (NodePorts node : nodes) {
-            int leaf = node.leaf() == 0 ? choose(DEFAULT_LEAF + ofNodes.size(), taken) : node.leaf();
-            int mqtt = node.mqtt() == 0 ? choose(DEFAULT_MQTT + ofNodes.size(), taken) : node.mqtt();
-            ofNodes.add(node.withLeaf(leaf).withMqtt(mqtt));
-        }
-        return new Ports(
-                console,
-                mail,
-                smtp,
-                postgres,
-                keycloak,
-                keycloakHealth,
-                accountService,
-                forBilling,
-                ofWorkers,
-                ofNodes,
-                regions);
+    /** The usual port if it is free and not taken, else any such one; adds it to {@code taken}. */
+    public static int choose(int usual, Set<Integer> taken) {
+        return isFree(usual) && taken.add(usual) ? usual : chooseAny(taken);
     }
 
-    /** The usual port if this stack has the default ports and it is free, else any free one; adds it to {@code taken}. */
-    private int choose(int usual, Set<Integer> taken) {
-        int chosen = accountService == DEFAULT_ACCOUNT_SERVICE && isFree(usual) ? usual : free(1)[0];
+    public static int chooseAny(Set<Integer> taken) {
+        int chosen = free(1)[0];
         while (!taken.add(chosen)) {
             chosen = free(1)[0];
         }

@@ -23,20 +23,14 @@ public record Region(String name, int first, List<NodePorts> nodes) {
         return "http://localhost:" + nodes.getFirst().monitor();
     }
 
-    /** Empty until {@code up} has given the nodes of an earlier release their leaf ports. */
     public List<String> leafUrls() {
         return nodes.stream()
-                .filter(node -> node.leaf() != 0)
                 .map(node -> "nats-leaf://localhost:" + node.leaf())
                 .toList();
     }
 
-    /** Empty until {@code up} has given the nodes of an earlier release their MQTT ports. */
     public List<String> mqttUrls() {
-        return nodes.stream()
-                .filter(node -> node.mqtt() != 0)
-                .map(node -> "mqtt://localhost:" + node.mqtt())
-                .toList();
+        return nodes.stream().map(node -> "mqtt://localhost:" + node.mqtt()).toList();
     }
 
     /** Every node, for the services: any of them will do. */

@@ -107,7 +107,7 @@ public record Secrets(
     public static Secrets loadOrCreate(Path file) {
         try {
             if (Files.exists(file)) {
-                return completed(JSON.readValue(file.toFile(), Secrets.class), file);
+                return JSON.readValue(file.toFile(), Secrets.class);
             }
             SecureRandom random = new SecureRandom();
             Secrets made = new Secrets(
@@ -129,27 +129,6 @@ public record Secrets(
         } catch (IOException e) {
             throw new StackException("secrets file " + file + " cannot be used: " + e.getMessage(), e);
         }
-    }
-
-    /** A home made before stacks had several nodes has no password for them. */
-    private static Secrets completed(Secrets read, Path file) throws IOException {
-        if (read.cluster != null) {
-            return read;
-        }
-        Secrets whole = new Secrets(
-                read.postgresSuperuser,
-                read.keycloakDatabase,
-                read.keycloakAdmin,
-                read.accountDatabase,
-                read.controlOwnerDatabase,
-                read.controlAppDatabase,
-                read.consoleClient,
-                read.adminClient,
-                read.statement,
-                read.session,
-                password(new SecureRandom()));
-        JSON.writeValue(file.toFile(), whole);
-        return whole;
     }
 
     private static String password(SecureRandom random) {

@@ -167,16 +167,12 @@ public final class BrokerNode implements Service {
                 .collect(Collectors.joining(", "));
     }
 
-    /** A node of an earlier release's stack has no MQTT port until the next {@code up}. */
     private String mqtt() {
-        return ports().mqtt() == 0 ? "" : "mqtt { " + listener(ports().mqtt()) + " }\n";
+        return "mqtt { " + listener(ports().mqtt()) + " }\n";
     }
 
-    /** A node of an earlier release's stack has no leaf port until the next {@code up}. */
     private String leafNodes() {
-        return ports().leaf() == 0
-                ? ""
-                : "leafnodes { " + listener(ports().leaf(), "advertise", Published::leaf) + " }\n";
+        return "leafnodes { " + listener(ports().leaf(), "advertise", Published::leaf) + " }\n";
     }
 
     @Override

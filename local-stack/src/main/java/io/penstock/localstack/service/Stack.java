@@ -156,20 +156,16 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets, Opt
         return defaultRegion().monitorUrl();
     }
 
-    /** Null until {@code up} has given the nodes of an earlier release their MQTT ports. */
     public String mqttUrl() {
         return published
                 .map(at -> at.url("mqtt", at.mqtt()))
-                .or(defaultRegion().mqttUrls().stream()::findFirst)
-                .orElse(null);
+                .orElseGet(defaultRegion().mqttUrls()::getFirst);
     }
 
-    /** Null until {@code up} has given the nodes of an earlier release their leaf ports. */
     public String leafUrl() {
         return published
                 .map(at -> at.url("nats-leaf", at.leaf()))
-                .or(defaultRegion().leafUrls().stream()::findFirst)
-                .orElse(null);
+                .orElseGet(defaultRegion().leafUrls()::getFirst);
     }
 
     public String mailUrl() {
