@@ -317,15 +317,13 @@ tests:
     alert_rule_test:
       - {alertname: PenstockDamageFound, eval_time: 20m, exp_alerts: []}
 
-  # n1 has only an urgent item, n2 only another one, and n3 runs release 0.3.0.
+  # n1 has only an urgent item, and n2 only another one.
   - interval: 1m
     input_series:
       - {series: 'penstock_store_kept_items{job="penstock-broker",instance="n1"}', values: 1x20}
       - {series: 'penstock_store_kept_items_urgent{job="penstock-broker",instance="n1"}', values: 1x20}
-      - {series: 'penstock_storage_set_aside{job="penstock-broker",instance="n1"}', values: 1x20}
       - {series: 'penstock_store_kept_items{job="penstock-broker",instance="n2"}', values: 1x20}
       - {series: 'penstock_store_kept_items_urgent{job="penstock-broker",instance="n2"}', values: 0x20}
-      - {series: 'penstock_storage_set_aside{job="penstock-broker",instance="n3"}', values: 1x20}
     alert_rule_test:
       - alertname: PenstockKeptItemsUrgent
         eval_time: 2m
@@ -337,13 +335,10 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: penstock-broker, instance: n2}
             exp_annotations: {summary: "Node n2 keeps files that wait for a decision.", runbook: "docs/operations/runbooks.md#kept-items"}
-          - exp_labels: {severity: warning, job: penstock-broker, instance: n3}
-            exp_annotations: {summary: "Node n3 keeps files that wait for a decision.", runbook: "docs/operations/runbooks.md#kept-items"}
   - interval: 1m
     input_series:
       - {series: 'penstock_store_kept_items{job="penstock-broker",instance="n1"}', values: 2x17 0x2}
       - {series: 'penstock_store_kept_items_urgent{job="penstock-broker",instance="n1"}', values: 1x17 0x2}
-      - {series: 'penstock_storage_set_aside{job="penstock-broker",instance="n3"}', values: 0x20}
     alert_rule_test:
       - {alertname: PenstockKeptItemsUrgent, eval_time: 20m, exp_alerts: []}
       - {alertname: PenstockKeptItems, eval_time: 20m, exp_alerts: []}

@@ -10,7 +10,7 @@ groups:
           summary: "Node {{ $labels.instance }} does not answer."
           runbook: docs/operations/runbooks.md#node-down
       - alert: PenstockNodeMissing
-        # A node without JetStream, or of an older release, reports no members.
+        # A node without JetStream reports no members.
         expr: >-
           penstock_cluster_nodes < penstock_cluster_members
           or penstock_cluster_nodes < max_over_time(penstock_cluster_nodes[1h])
@@ -138,10 +138,7 @@ groups:
           summary: "Node {{ $labels.instance }} lacks or has kept aside messages that no stream serves."
           runbook: docs/operations/runbooks.md#kept-items
       - alert: PenstockKeptItems
-        # A node of release 0.3.0 reports only its damaged journals.
-        expr: >-
-          penstock_store_kept_items > penstock_store_kept_items_urgent
-          or (penstock_storage_set_aside > 0 unless penstock_store_kept_items)
+        expr: penstock_store_kept_items > penstock_store_kept_items_urgent
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -2,7 +2,6 @@ import { createMemoryHistory } from '@tanstack/react-router';
 import { describe, expect, it } from 'vitest';
 import { SHOTS } from '../e2e/pictured/list';
 import { makeRouter } from './router';
-import { movedRoutes } from './routes/organisation';
 
 const paths = SHOTS.map((shot) => shot.path.replace(/[?#].*$/, ''));
 
@@ -15,9 +14,7 @@ function addresses(route: string): RegExp {
 describe('pictures of the console', () => {
   const router = makeRouter(createMemoryHistory());
 
-  const moved: string[] = movedRoutes.map((route) => route.fullPath);
-
-  it.each(Object.keys(router.routesByPath).filter((route) => !moved.includes(route)))('show the page at %s', (route) => {
+  it.each(Object.keys(router.routesByPath))('show the page at %s', (route) => {
     expect(paths.filter((path) => addresses(route).test(path))).not.toEqual([]);
   });
 

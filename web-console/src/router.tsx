@@ -12,7 +12,6 @@ import { messageRoutes, streamDetail } from './routes/messages';
 import { linkRoutes } from './routes/links';
 import { historyRoutes } from './routes/history';
 import { advisorRoutes } from './routes/advisor';
-import { movedRoutes } from './routes/organisation';
 import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
@@ -182,7 +181,6 @@ const routeTree = root.addChildren([
     cluster,
     failover,
     settings,
-    ...movedRoutes,
   ]),
 ]);
 

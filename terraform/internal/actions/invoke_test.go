@@ -45,7 +45,7 @@ func TestActionsSayWhatTheyDidOrWhyNot(t *testing.T) {
 	client, _ := answering(t, map[string]string{
 		stream + "purge":           `{"purged": "7"}`,
 		stream + "promote":         `{"stream": {"name": "S"}, "origin": {"mirror_last_seq": "9"}}`,
-		stream + "fail-back":       `{"live_stream": "L", "side_stream": "SIDE", "kept_from_seq": "4"}`,
+		stream + "fail-back":       `{"live_stream": "L", "side_stream": "SIDE", "uncopied_messages": "4", "uncopied_redrives": 1}`,
 		"POST " + snapshots:        `{"id": "s1"}`,
 		"GET " + snapshots + "/s1": `{"state": "ready", "messages": "3"}`,
 		"GET " + snapshots:         `{"data": [{"id": "s1", "state": "failed"}]}`,
@@ -58,8 +58,8 @@ func TestActionsSayWhatTheyDidOrWhyNot(t *testing.T) {
 		{&invocation{call: purgeStream()}, kind.Values{}, "Purged 7 messages."},
 		{&invocation{call: purgeStream()}, kind.Values{"seq": int64(1), "keep": int64(1)}, "Error: Set seq or keep, not both."},
 		{&invocation{call: promoteMirror()}, kind.Values{}, "Promoted S; it had copied up to sequence 9."},
-		{&invocation{call: failBack()}, kind.Values{}, "Failed back; L is superseded now.\n" +
-			"Warning: Stream SIDE keeps the messages from sequence 4 on, which the failover may have left behind."},
+		{&invocation{call: failBack()}, kind.Values{}, "Failed back; L is the standby now.\n" +
+			"Warning: Stream SIDE keeps what the failover may have left behind (messages: 4, redriven jobs: 1). The action penstock_republish_uncopied publishes them again."},
 		{snapshotStream(), kind.Values{}, "Snapshot s1 has 3 messages."},
 		{restoreSnapshot(), kind.Values{"newest_of": "S"}, "Error: stream S has no snapshot that is ready"},
 		{restoreSnapshot(), kind.Values{}, "Error: Set exactly one of snapshot and newest_of."},

@@ -85,19 +85,12 @@ func failBack() *call {
 			return path, api.Object{}, err
 		},
 		report: func(answer api.Object) string {
-			// A service of release 0.5 counts nothing, and leaves no standby.
-			if answer["uncopied_messages"] == nil {
-				return fmt.Sprintf("Failed back; %s is superseded now.", api.Text(answer, "live_stream"))
-			}
 			return fmt.Sprintf("Failed back; %s is the standby now.", api.Text(answer, "live_stream"))
 		},
 		warn: func(answer api.Object) string {
 			side := api.Text(answer, "side_stream")
-			switch {
-			case side == "":
+			if side == "" {
 				return ""
-			case answer["uncopied_messages"] == nil:
-				return fmt.Sprintf("Stream %s keeps the messages from sequence %s on, which the failover may have left behind.", side, api.Text(answer, "kept_from_seq"))
 			}
 			return fmt.Sprintf("Stream %s keeps what the failover may have left behind (messages: %s, redriven jobs: %v). The action penstock_republish_uncopied publishes them again.",
 				side, api.Text(answer, "uncopied_messages"), answer["uncopied_redrives"])

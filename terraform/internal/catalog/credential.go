@@ -127,15 +127,9 @@ func rotateCredential(ctx context.Context, env *engine.Env, _ *engine.Kind, stat
 		return &api.Answer{Body: object}, err
 	}
 	if plan["format"] == nil && state["creds"] == nil {
-		// The API replaces a password with a password by default. Release 0.4.0 refuses the field, so it is not always sent.
-		before, err := read(ctx, env, "/v1/issuances/{id}", state)
-		if err != nil {
-			return nil, err
-		}
-		if before["format"] != nil {
-			plan = maps.Clone(plan)
-			plan["format"] = "creds"
-		}
+		// The API replaces a password with a password by default.
+		plan = maps.Clone(plan)
+		plan["format"] = "creds"
 	}
 	return issue(ctx, env, "/v1/users/{user}/actions/rotate", state, plan, true)
 }

@@ -9808,7 +9808,7 @@ export interface components {
             copied_at: string | null;
             /** @description How long ago that was. Null before the first copy. */
             age_seconds?: number | null;
-            /** @description Whether it copies all state of its origin, which a `planned` promotion needs. False until both regions run 0.5.0. */
+            /** @description Whether it copies all state of its origin, which a `planned` promotion needs. */
             exact?: boolean;
             /** @description Why it cannot copy now. */
             error: string | null;
@@ -10133,7 +10133,7 @@ export interface components {
             memory_used_bytes: number;
             /** Format: int64 */
             connections: number;
-            /** @description Null if the node has seen no account on a free plan, or runs release 0.5.1. */
+            /** @description Null if the node has seen no account on a free plan. */
             storage_by_plan: components["schemas"]["StorageByPlan"] | null;
             /** @description The same for memory streams with one replica. */
             memory_by_plan: components["schemas"]["StorageByPlan"] | null;
@@ -11149,7 +11149,7 @@ export interface components {
             problem?: string;
             /** @description The nodes whose items are listed. */
             answered?: string[];
-            /** @description Nodes that did not answer, because they are down or run an earlier release. */
+            /** @description Nodes that did not answer. */
             silent?: string[];
             /**
              * Format: int64

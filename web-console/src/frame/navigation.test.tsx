@@ -5,7 +5,6 @@ import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
 import { makeRouter } from '../router';
-import { movedRoutes } from '../routes/organisation';
 import { sectionOf } from './account-pages';
 import { ORG_PAGES } from './org-pages';
 
@@ -14,22 +13,12 @@ const nav = async (name: string) => within(await screen.findByRole('navigation',
 
 it('has an entry for every page of an account or organisation', () => {
   const routes = Object.keys(makeRouter(createMemoryHistory()).routesByPath);
-  const apart = ['/accounts/$account/get-started', ...movedRoutes.map((route) => route.fullPath)];
+  const apart = ['/accounts/$account/get-started'];
   expect(routes.filter((route) => route.startsWith('/accounts/') && !sectionOf(route)).sort()).toEqual(apart.sort());
   expect(
     routes.filter((route) => route.startsWith('/orgs/$org/') && !ORG_PAGES.some(({ to }) => route.startsWith(to))),
   ).toEqual([]);
 });
-
-it.each(['/members?tab=roles', '/service-accounts?tab=personal', '/audit?action=stream.deleted&since=1h'])(
-  'redirects %s to the organisation',
-  async (page) => {
-    const { router } = renderApp(A + page, freightState());
-    await nav('Organisation');
-    expect(router.state.location.href).toBe(`/orgs/${IDS.org}${page}`);
-    expect(router.history.length).toBe(1);
-  },
-);
 
 it('marks the entry and the tab of a page', async () => {
   renderApp(`${A}/dead-letters?reason=terminated`, freightState());

@@ -1,5 +1,5 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
-import { account, org } from './parents';
+import { org } from './parents';
 import { tabSearch } from './tab-search';
 
 const members = createRoute({
@@ -36,13 +36,3 @@ const audit = createRoute({
 });
 
 export const peopleRoutes = [members, serviceAccounts, audit] as const;
-
-const moved = <const Path extends string>(path: Path) =>
-  createRoute({
-    getParentRoute: () => account,
-    path,
-    component: lazyRouteComponent(() => import('../frame/MovedToOrg'), 'MovedToOrg'),
-  });
-
-/** Up to 0.3.0 these pages were below an account. */
-export const movedRoutes = [moved('/members'), moved('/service-accounts'), moved('/audit')] as const;

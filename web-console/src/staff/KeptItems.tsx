@@ -66,8 +66,7 @@ function Region({ listing }: { listing: RegionKeptItems }) {
       <div className="stack">
         {silent.length > 0 ? (
           <p className="break">
-            <StateMark state="watch" /> No answer from {silent.join(', ')}. A node does not answer while it is down or
-            runs release 0.3.0 or earlier.
+            <StateMark state="watch" /> No answer from {silent.join(', ')}.
           </p>
         ) : null}
         {total > 0 ? (

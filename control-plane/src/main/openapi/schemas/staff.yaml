@@ -78,7 +78,7 @@ RegionKeptItems:
     region: {type: string}
     problem: {type: string, description: Why the other fields are missing.}
     answered: {type: array, description: The nodes whose items are listed., items: {type: string}}
-    silent: {type: array, description: 'Nodes that did not answer, because they are down or run an earlier release.', items: {type: string}}
+    silent: {type: array, description: 'Nodes that did not answer.', items: {type: string}}
     total: {type: integer, description: Also counts the items that are not listed., format: int64}
     items: {type: array, description: 'At most 1,000 of each node, urgent ones first.', items: {$ref: '#/components/schemas/KeptItem'}}
 

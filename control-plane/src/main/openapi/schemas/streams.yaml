@@ -217,7 +217,7 @@ MirrorFailover:
     consumers: {type: integer, description: How many consumers it has copied.}
     copied_at: {type: [string, 'null'], format: date-time, description: When the origin last had the state that a promotion would give.}
     age_seconds: {type: [number, 'null'], description: How long ago that was. Null before the first copy.}
-    exact: {type: boolean, description: 'Whether it copies all state of its origin, which a `planned` promotion needs. False until both regions run 0.5.0.'}
+    exact: {type: boolean, description: 'Whether it copies all state of its origin, which a `planned` promotion needs.'}
     error: {type: [string, 'null'], description: Why it cannot copy now.}
     failed:
       type: array

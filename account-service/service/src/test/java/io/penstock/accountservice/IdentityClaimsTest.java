@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.penstock.accountservice.TestingControlPlane.Answer;
 import io.penstock.accountservice.account.ClaimsBuilder;
-import io.penstock.accountservice.account.Housekeeping;
 import io.penstock.accountservice.account.ManagementGroup;
 import io.penstock.accountservice.account.NewerClaims;
 import io.penstock.accountservice.account.RevocationJournal;
@@ -24,11 +23,12 @@ import io.penstock.claims.Permissions;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.TenantKeys;
 import io.penstock.claims.UserClaims;
-import io.penstock.support.sql.Sql;
 import io.penstock.support.sql.Transaction;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,9 +67,6 @@ class IdentityClaimsTest extends AccountTestBase {
 
     @Inject
     Accounts accounts;
-
-    @Inject
-    Housekeeping housekeeping;
 
     /** Once any account has had a tenant-held key, no node has to confirm its release. */
     @BeforeEach
@@ -308,14 +305,16 @@ class IdentityClaimsTest extends AccountTestBase {
     }
 
     @Test
-    void claimsThatAnOlderReplicaSignedAreSignedAgain() {
+    void claimsSignedWithoutTheirIdentitiesAreSignedAgainAfterTheMigration() throws Exception {
         ok(register("own", key.publicKey(), false));
         long before = claims().registered().issuedAt();
         update("account set revision = revision + 1, signed_revision = revision + 1, synced_revision = revision + 1");
-        List<String> _ = housekeeping.run();
+        String migration = Files.readString(Path.of("src/main/resources/db/migration/V500__sign_identities_again.sql"))
+                .replace("update account ", "update account_service.account ");
+        assertThat(Transaction.call(() -> sql.update(migration))).isEqualTo(1);
 
         assertThat(claims().registered().issuedAt()).isGreaterThan(before);
-        assertThat(Transaction.call(accounts::reviseSignedWithoutIdentities)).isEmpty();
+        assertThat(Transaction.call(() -> sql.update(migration))).isZero();
     }
 
     @Test
@@ -399,10 +398,6 @@ class IdentityClaimsTest extends AccountTestBase {
                                         entry.path("account_id").asText().equals(id))
                                 .map(entry -> entry.at("/change/login").asText()))
                         .containsExactly("tenant_key", "callout", ""));
-        assertThat(Transaction.call(() ->
-                        sql.list("select event from account_service.client_change where account_id = ?", Sql.TEXT, id)))
-                .as("release 0.3.0 refuses unknown fields")
-                .noneMatch(event -> event.contains("login") || event.contains("issuer"));
         ok(api.post("/client-changes/actions/acknowledge", Map.of("ids", issuers)));
     }
 

@@ -162,8 +162,10 @@ class EdgeSitesTest extends ApiTest {
         String key = tenant.api()
                 .post("/v1/users/" + site.text("user_id") + "/actions/issue", Map.of(), "Idempotency-Key", "k")
                 .text("issuance.user_public_key");
-        String event = "{key:'%1$s',type:'%2$s',kind:'%3$s',reason:'%1$s',connection_id:'n-1',user_key:'" + key
-                + "',connected_at:'2020-01-02T00:00:00Z',first_at:'%4$sT00:00:00Z',last_at:'%4$sT00:00:00Z'}";
+        String event =
+                "{key:'%1$s',type:'%2$s',kind:'%3$s',reason:'%1$s',login:'credential',connection_id:'n-1',user_key:'"
+                        + key
+                        + "',connected_at:'2020-01-02T00:00:00Z',first_at:'%4$sT00:00:00Z',last_at:'%4$sT00:00:00Z'}";
         String rows = String.join(
                 ",",
                 event.formatted("ended", "leaf_disconnect", "leaf", "2020-01-03"),

@@ -50,6 +50,7 @@ public class TestingNodeQuestions implements NodeQuestions {
                         .put("id", id)
                         .put("key", id)
                         .put("kind", kind)
+                        .put("login", "credential")
                         .put("user_key", userKey)
                         .put("name", name)
                         .put("connected_at", now)

@@ -1,6 +1,5 @@
 package io.penstock.accountservice.account;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.accountservice.store.AccountState;
 import java.util.List;
 import java.util.Map;
@@ -9,14 +8,14 @@ import java.util.Map;
  * What the control plane wants of an account. Limits: -1 is unlimited, and so is one left out.
  *
  * @param generation counts the control plane's changes; a lower one than known is refused
- * @param rateLimits null for none; not stored then, so that the previous release can still read the account
+ * @param rateLimits null for none
  * @param state `active` or `suspended`
  */
 public record AccountSpec(
         Long generation,
         String name,
         Limits limits,
-        @JsonInclude(JsonInclude.Include.NON_NULL) RateLimitsSpec rateLimits,
+        RateLimitsSpec rateLimits,
         PermissionsSpec defaultPermissions,
         List<ExportSpec> exports,
         List<ImportSpec> imports,

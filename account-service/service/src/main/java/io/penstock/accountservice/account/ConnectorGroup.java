@@ -12,7 +12,7 @@ public final class ConnectorGroup {
 
     public static final Duration TOKEN_LIFETIME = Duration.ofHours(24);
 
-    /** Only the previous release reads the template, so it allows nothing. */
+    /** Every group has a template, but no claims contain this one. */
     static final TemplateSpec TEMPLATE = TemplateSpec.denyAll(false);
 
     private ConnectorGroup() {}

@@ -47,7 +47,7 @@ public class Housekeeping {
     /** Does what is due and returns the ids of accounts whose claims changed by it. */
     public List<String> run() {
         Instant now = clock.instant();
-        List<String> changed = new ArrayList<>(Transaction.call(accounts::reviseSignedWithoutIdentities));
+        List<String> changed = new ArrayList<>();
         List<String> due = Transaction.call(() -> groups.accountsWithKeysToRetire(now));
         for (String accountId : due) {
             if (groupService.removeRetired(accountId)) {

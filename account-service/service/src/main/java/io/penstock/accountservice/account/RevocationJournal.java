@@ -82,7 +82,6 @@ public class RevocationJournal {
     /** A line of the file. */
     private sealed interface Line {}
 
-    /** Release 0.3.0 skips such a line. */
     private record KeyRemoval(String accountId, String removedGroup) implements Line {
         static KeyRemoval of(GroupEntity group) {
             return new KeyRemoval(group.accountId, group.groupId);

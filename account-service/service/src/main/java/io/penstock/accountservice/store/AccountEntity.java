@@ -36,7 +36,7 @@ public class AccountEntity {
 
     /**
      * The last revision that was signed with tenant-held keys and the callout; null if the account never had either.
-     * Release 0.3.0 signs without them and leaves this behind.
+     * Release 0.6.0 signs an account again while this differs from {@link #signedRevision}.
      */
     public Long identitiesRevision;
 

@@ -107,12 +107,4 @@ public class Accounts implements PanacheRepositoryBase<AccountEntity, String> {
                 .setParameter("revoked", RevocationEvent.Kind.REVOKED)
                 .getResultList();
     }
-
-    /** Raises the revision of accounts that release 0.3.0 signed without their tenant-held keys or callout. */
-    public List<String> reviseSignedWithoutIdentities() {
-        return sql.list(
-                "update account_service.account set revision = revision + 1 where identities_revision <> signed_revision"
-                        + " and revision = signed_revision and state in ('ACTIVE', 'SUSPENDED') returning account_id",
-                Sql.TEXT);
-    }
 }

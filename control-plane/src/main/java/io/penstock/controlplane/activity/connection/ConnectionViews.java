@@ -150,7 +150,7 @@ public final class ConnectionViews {
                 row.text("id"),
                 row.text("kind"),
                 credential(row, owners),
-                login(row),
+                row.text("login"),
                 groupId(row, owners),
                 present(row, "name"),
                 present(row, "language"),
@@ -200,7 +200,7 @@ public final class ConnectionViews {
                 operation,
                 row.text("kind"),
                 credential(row, owners),
-                login(row),
+                row.text("login"),
                 groupId(row, owners),
                 present(row, "name"),
                 row.text("ip"),
@@ -228,14 +228,9 @@ public final class ConnectionViews {
 
     /** A JWT that the tenant signed can name any key, so it never counts as an issued one. */
     public static Optional<IssuanceEntity> issuance(NodeQuestions.Row row, UserKeys.Owners owners) {
-        return login(row).equals(ISSUED)
+        return ISSUED.equals(row.text("login"))
                 ? owners.of(row.text("user_key"), time(row, "connected_at"))
                 : Optional.empty();
-    }
-
-    /** Nodes of release 0.3.0 leave the field out. */
-    private static String login(NodeQuestions.Row row) {
-        return row.fields().path("login").asText(ISSUED);
     }
 
     static String groupId(NodeQuestions.Row row, UserKeys.Owners owners) {

@@ -75,7 +75,7 @@ public class StaffResource {
             long memoryUsedBytes,
             long connections,
 
-            @Nullable @Doc("Null if the node has seen no account on a free plan, or runs release 0.5.1.")
+            @Nullable @Doc("Null if the node has seen no account on a free plan.")
             StorageByPlan storageByPlan,
 
             @Nullable @Doc("The same for memory streams with one replica.")

@@ -20,7 +20,6 @@ import java.util.stream.LongStream;
 /** The findings on the limits of one stream. Pure. */
 final class StreamRules {
     private static final long SMALLEST_BYTE_LIMIT = 50L << 20;
-    private static final String DISCARDED_UNREAD = "discarded_unread";
 
     private final Facts facts;
     private final Thresholds thresholds;
@@ -79,7 +78,7 @@ final class StreamRules {
             trends.unread(expired);
         }
         // If the stream is also full, that finding replaces the one on expiry.
-        if (status.has(DISCARDED_UNREAD) || (status.isObject() && stream.consumersComplete())) {
+        if (status.isObject()) {
             dropping(trends, dropped).ifPresent(verdicts::found);
         } else {
             trends.unread(dropped);
@@ -139,19 +138,12 @@ final class StreamRules {
     }
 
     private Optional<Finding> dropping(Trends trends, Trends.Counter counter) {
-        // A node of 0.4.0 counts only all drops, so the unread ones are estimated.
-        boolean exact = stream.status().has(DISCARDED_UNREAD);
-        long discarded =
-                stream.status().path(exact ? DISCARDED_UNREAD : "discarded").asLong();
+        long discarded = stream.status().path("discarded_unread").asLong();
         boolean bounded = !info.discardsNew() && (limit("max_bytes") > 0 || limit("max_msgs") > 0);
         Optional<ConsumerSample> last = stream.consumers().stream()
                 .filter(one -> bounded && one.info().isDurable() && missed(one) > 0)
                 .max(Comparator.comparingLong(this::missed));
-        long grown = trends.growth(counter, stream.status(), discarded);
-        // Work queues and interest streams hold only what is still needed.
-        long unread = bounded && (exact || !keepsReadMessages())
-                ? grown
-                : Math.min(grown, last.map(this::missed).orElse(0L));
+        long unread = bounded ? trends.growth(counter, stream.status(), discarded) : 0;
         long recent = trends.observe(counter, stream.status(), discarded, unread);
         if (recent == 0) {
             return Optional.empty();
@@ -176,8 +168,7 @@ final class StreamRules {
                                 Figures.count(recent, "message"),
                                 last.map(this::reader).orElse("a consumer")),
                 withFill(Evidence.affectedMessages("Dropped unread in " + Figures.span(thresholds.window()), recent)),
-                "More room only buys time if the consumer is slower than the publishers."
-                        + (exact ? "" : " The count includes messages outside a consumer's filter."),
+                "More room only buys time if the consumer is slower than the publishers.",
                 keepsReadMessages() ? List.of(moreRoom(), refuse) : List.of(refuse, moreRoom())));
     }
 

@@ -65,7 +65,7 @@ class ConnectFeed {
         }
     }
 
-    /** Whether the traffic of a client that is already connected wakes its account. Nodes of earlier releases do not report it. */
+    /** Whether the traffic of a client that is already connected wakes its account. */
     boolean coversTraffic() {
         return coversTraffic;
     }

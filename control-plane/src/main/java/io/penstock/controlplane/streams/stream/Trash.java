@@ -98,8 +98,7 @@ public class Trash implements DueHandler {
     }
 
     static ObjectNode closed(JsonNode config) {
-        // The protection is for nodes of 0.5, which do not know the other flag.
-        ObjectNode out = MetadataFlag.DELETED.set(MetadataFlag.DELETION_PROTECTION.set(config, true), true);
+        ObjectNode out = MetadataFlag.DELETED.set(config, true);
         out.withObjectProperty("metadata").put(SUSPENDED, "true");
         if (!config.hasNonNull("mirror")) {
             out.putArray("subjects").add(CLOSED_PREFIX + config.path("name").asText());
@@ -123,7 +122,7 @@ public class Trash implements DueHandler {
         if (MetadataFlag.DELETED.isSet(info.config())) {
             return true;
         }
-        // Earlier releases set no flag.
+        // Streams that a release before 0.6.0 deleted have no flag.
         return (info.isMirror() || info.isSealed())
                 ? MetadataFlag.DELETION_PROTECTION.isSet(info.config())
                 : info.subjects().equals(List.of(CLOSED_PREFIX + info.name()));

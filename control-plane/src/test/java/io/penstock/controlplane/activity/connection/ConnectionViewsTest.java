@@ -20,7 +20,7 @@ class ConnectionViewsTest {
     private static final Instant FIRST = Instant.parse("2030-01-01T00:00:00Z");
     private static final Instant LAST = Instant.parse("2030-01-02T00:00:00Z");
     private static final String CLIENT =
-            "id:'n1-7',kind:'client',user_name:'app',user_key:'UKEY',issuer_key:'AKEY',name:'shop',ip:'192.0.2.1',"
+            "id:'n1-7',kind:'client',login:'credential',user_name:'app',user_key:'UKEY',issuer_key:'AKEY',name:'shop',ip:'192.0.2.1',"
                     + "connected_at:'%1$s',first_at:'%1$s',last_active_at:'%2$s',last_at:'%2$s'".formatted(FIRST, LAST);
     private static final UserKeys.Owners NOBODY = new UserKeys.Owners(Map.of(), Map.of(), Map.of("AKEY", "skg_own"));
     private static final Credential UNKNOWN = new Credential(null, "app", null, "UKEY", false);

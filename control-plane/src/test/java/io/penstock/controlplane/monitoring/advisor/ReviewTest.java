@@ -210,18 +210,28 @@ class ReviewTest {
     void countsOnlyTheDroppedMessagesThatWereUnread() {
         ConsumerSample behind = consumer("num_pending:10,delivered:{stream_seq:70}", "");
         check(account(0, stream("", "")));
-        assertThat(check(account(60, stream("config:{max_msgs:10},state:{first_seq:101}", "discarded:100", behind))))
+        assertThat(check(account(
+                        60,
+                        stream(
+                                "config:{max_msgs:10},state:{first_seq:101}",
+                                "discarded:100,discarded_unread:30",
+                                behind))))
                 .containsExactly(DROPPING_UNREAD);
         assertThat(finding().evidence().getFirst().value()).isEqualTo(30);
         assertThat(fix()).isEqualTo("{\"max_msgs\":20}");
-        assertThat(check(account(61, stream("config:{max_msgs:20},state:{first_seq:101}", "discarded:101", behind))))
+        assertThat(check(account(
+                        61,
+                        stream(
+                                "config:{max_msgs:20},state:{first_seq:101}",
+                                "discarded:101,discarded_unread:31",
+                                behind))))
                 .isEmpty();
     }
 
     @Test
     void aWorkQueueThatDropsShouldRefuseInstead() {
         check(account(0, stream("", "")));
-        assertThat(check(account(60, stream("config:{retention:'workqueue'}", "discarded:3"))))
+        assertThat(check(account(60, stream("config:{retention:'workqueue'}", "discarded_unread:3"))))
                 .containsExactly(DROPPING_UNREAD);
         assertThat(fix()).isEqualTo("{\"discard\":\"new\"}");
     }
