@@ -24,7 +24,10 @@ import java.util.function.Function;
 public enum ListRules {
     REQUEST(1),
 
-    /** A backup that a tenant of the service brings. It may come from an earlier release, or be made up. */
+    /**
+     * A backup that a tenant of the service brings. It may come from an earlier release, or be made up. Only the lists that
+     * every replica indexes in one turn, or that later requests search, keep a bound.
+     */
     BACKUP(4),
 
     /** What the service has kept or the operator brings has no bound, because it must open whatever release stored it. */
@@ -160,7 +163,8 @@ public enum ListRules {
 
     /** Why a list has too many entries; null if it has not. */
     private String count(ListBound bound, int entries) {
-        return beyond(entries, bound.most(), "too many " + bound.noun());
+        boolean onlyStored = bound == ListBound.BACKOFF || bound == ListBound.METADATA;
+        return onlyStored && this != REQUEST ? null : beyond(entries, bound.most(), "too many " + bound.noun());
     }
 
     /** Why a list of patterns is too large; null if it is not. */

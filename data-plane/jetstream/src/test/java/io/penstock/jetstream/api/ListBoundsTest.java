@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -519,6 +520,34 @@ class ListBoundsTest {
                 .hasSize(4);
         assertThat(node.stream("S").machine().consumerTable().byFilter().layouts())
                 .hasSize(128);
+    }
+
+    @Test
+    void createsThatComeAtOnceShareTheBoundOnComparisons() {
+        TestingSimNode node = new TestingSimNode().start();
+        node.createStream("Q", "\"subjects\":[\"q.>\"],\"retention\":\"workqueue\"");
+        putFilters(node, "Q", "first", 6_000, i -> "q.a.a.a.a.a.first" + i);
+        TestingSimNode.Inbox answers = node.inbox();
+        BiConsumer<String, String> create = (name, filters) -> node.send(
+                "$JS.API.CONSUMER.CREATE.Q." + name,
+                answers.subject,
+                "{\"stream_name\":\"Q\",\"config\":{\"ack_policy\":\"explicit\",\"filter_subjects\":" + filters + "}}");
+        for (int c = 0; c < 10; c++) {
+            String prefix = "q.a.a.a.a.a.small" + c + "-";
+            create.accept("small" + c, texts(50, i -> prefix + i));
+        }
+        // Each of its 31 positions of wildcards is compared with all 6,500 literals.
+        create.accept("wild", texts(32, i -> mixed("q", i)));
+        node.loop.runAll();
+
+        assertThat(answers.messages)
+                .hasSize(11)
+                .filteredOn(answer -> answer.payload().contains("error"))
+                .singleElement()
+                .matches(answer -> answer.payload().contains("too many comparisons"));
+        assertThat(refusal(putFilters(node, "Q", "wild", 31, i -> mixed("q", i))))
+                .as("applied filters count once")
+                .isEmpty();
     }
 
     @Test

@@ -150,8 +150,9 @@ public final class ConsumerCreation {
 
     /** A stored mirror or source asks anew for its filters, which an earlier release may have accepted. */
     private static ListRules listRules(ConsumerConfig config) {
-        boolean ofCopy =
-                !ConsumerRules.counts(config) && config.filterSubjects().size() <= ListBound.TRANSFORMS.most();
+        boolean ofCopy = !ConsumerRules.counts(config)
+                && config.backoff().isEmpty()
+                && config.filterSubjects().size() <= ListBound.TRANSFORMS.most();
         return ofCopy ? ListRules.BACKUP : ListRules.REQUEST;
     }
 
@@ -360,7 +361,7 @@ public final class ConsumerCreation {
             if (noMemory != null) {
                 throw new JsException(noMemory);
             }
-            indexed = FilterAdmission.admit(stream, config);
+            indexed = FilterAdmission.admit(stream, id, config);
             arrived = coming.admit(stream, id, config);
         } catch (JsException e) {
             indexed.run();
@@ -464,8 +465,7 @@ public final class ConsumerCreation {
     private static boolean precheck(
             StreamLeader stream, String name, ConsumerConfig config, ConsumerAction action, int limit) {
         ConsumerState existing = stream.machine().consumer(name);
-        FilterAdmission.admit(stream, config).run();
-        FilterAdmission.check(stream.machine(), existing, config);
+        FilterAdmission.admit(stream, name, config).run();
         if (existing == null) {
             ConsumerRules.checkNew(stream.machine().config(), stream.machine().consumerTable(), config, action, limit);
             return false;

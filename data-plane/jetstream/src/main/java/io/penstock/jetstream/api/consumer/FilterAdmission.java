@@ -1,6 +1,5 @@
 package io.penstock.jetstream.api.consumer;
 
-import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.index.FilterIndex;
 import io.penstock.jetstream.state.index.LayoutBound;
@@ -17,13 +16,13 @@ final class FilterAdmission {
 
     private FilterAdmission() {}
 
-    /** See {@link LayoutBound#admit}; a refusal is thrown. */
-    static Runnable admit(StreamLeader stream, ConsumerConfig config) {
+    /** Only the leader checks this, before it proposes the consumer. See {@link LayoutBound#admit}; a refusal is thrown. */
+    static Runnable admit(StreamLeader stream, String name, ConsumerConfig config) {
+        SubjectFilter filter = ConsumerState.filterOf(config);
+        checkComparisons(stream, stream.machine().consumer(name), filter);
         Runnable applied = stream.ledConsumers()
                 .layouts()
-                .admit(
-                        stream.machine().consumerTable().byFilter().layouts(),
-                        ConsumerState.filterOf(config).patterns());
+                .admit(stream.machine().consumerTable().byFilter().layouts(), filter.patterns());
         if (applied == null) {
             throw JsError.CONSUMER_CREATE.raise("too many different positions of wildcards in the filters of the"
                     + " stream's consumers, maximum allowed is " + LayoutBound.MOST);
@@ -31,14 +30,14 @@ final class FilterAdmission {
         return applied;
     }
 
-    /** Only the leader checks this, before it proposes the consumer. Unchanged filters pass. */
-    static void check(StreamMachine stream, ConsumerState existing, ConsumerConfig config) {
-        SubjectFilter filter = ConsumerState.filterOf(config);
+    /** The filters that are proposed and not yet applied count too. Unchanged filters pass. */
+    private static void checkComparisons(StreamLeader stream, ConsumerState existing, SubjectFilter filter) {
         if (filter.isAll() || (existing != null && existing.filter().patterns().equals(filter.patterns()))) {
             return;
         }
-        FilterIndex<ConsumerState> others = stream.consumerTable().byFilter();
-        if (stream.config().retention() == RetentionPolicy.WORKQUEUE && others.overlapCost(filter) > COMPARISONS) {
+        FilterIndex<ConsumerState> others = stream.machine().consumerTable().byFilter();
+        if (stream.machine().config().retention() == RetentionPolicy.WORKQUEUE
+                && others.overlapCost(filter, stream.ledConsumers().layouts().coming()) > COMPARISONS) {
             throw JsError.CONSUMER_CREATE.raise("too many comparisons with the filters of the work queue's consumers,"
                     + " maximum allowed is " + COMPARISONS + ": use fewer filters or the same positions of wildcards");
         }

@@ -5,6 +5,7 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.WildcardLayout;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
@@ -129,14 +130,18 @@ public final class FilterIndex<V> {
         return false;
     }
 
-    /** How many patterns {@link #anyOverlapping} looks at, at most. */
-    public long overlapCost(SubjectFilter filter) {
-        long cost = (long) filter.patterns().size() * byLayout.size();
+    /**
+     * How many patterns {@link #anyOverlapping} looks at, at most.
+     *
+     * @param coming how many patterns of each layout are put before that search
+     */
+    public long overlapCost(SubjectFilter filter, Map<WildcardLayout, Integer> coming) {
+        Map<WildcardLayout, Integer> sizes = new HashMap<>(coming);
+        byLayout.forEach((layout, entries) -> sizes.merge(layout, entries.size(), Integer::sum));
+        long cost = (long) filter.patterns().size() * sizes.size();
         for (WildcardLayout own : filter.asSet().byLayout().keySet()) {
-            for (var stored : byLayout.entrySet()) {
-                cost += own.join(stored.getKey()).equals(stored.getKey())
-                        ? 0
-                        : stored.getValue().size();
+            for (var stored : sizes.entrySet()) {
+                cost += own.join(stored.getKey()).equals(stored.getKey()) ? 0 : stored.getValue();
             }
         }
         return cost;

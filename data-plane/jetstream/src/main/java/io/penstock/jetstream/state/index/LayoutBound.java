@@ -2,8 +2,8 @@ package io.penstock.jetstream.state.index;
 
 import io.penstock.protocol.WildcardLayout;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -14,6 +14,7 @@ import java.util.Set;
 public final class LayoutBound {
     public static final int MOST = 128;
 
+    /** How many patterns of each layout are on their way. */
     private final Map<WildcardLayout, Integer> coming = new HashMap<>();
 
     /**
@@ -22,24 +23,31 @@ public final class LayoutBound {
      * @return to be run when the filters have their outcome; null if they are refused
      */
     public Runnable admit(Set<WildcardLayout> indexed, Collection<String> patterns) {
-        Set<WildcardLayout> asked = new HashSet<>();
-        patterns.forEach(pattern -> asked.add(WildcardLayout.of(pattern)));
-        asked.removeIf(
-                layout -> layout.equals(WildcardLayout.NONE) || layout.tokens().equals(">"));
-        long added = asked.stream()
-                .filter(layout -> !indexed.contains(layout) && !coming.containsKey(layout))
+        Map<WildcardLayout, Integer> asked = new HashMap<>();
+        patterns.forEach(pattern -> asked.merge(WildcardLayout.of(pattern), 1, Integer::sum));
+        long added = asked.keySet().stream()
+                .filter(layout -> needsPlace(layout, indexed) && !coming.containsKey(layout))
                 .count();
         if (added > 0 && indexed.size() + comingBeyond(indexed) + added > MOST) {
             return null;
         }
-        asked.forEach(layout -> coming.merge(layout, 1, Integer::sum));
-        return () ->
-                asked.forEach(layout -> coming.computeIfPresent(layout, (_, count) -> count == 1 ? null : count - 1));
+        asked.forEach((layout, count) -> coming.merge(layout, count, Integer::sum));
+        return () -> asked.forEach(
+                (layout, count) -> coming.computeIfPresent(layout, (_, all) -> all > count ? all - count : null));
+    }
+
+    /** The number of admitted patterns that have no outcome yet, by layout. */
+    public Map<WildcardLayout, Integer> coming() {
+        return Collections.unmodifiableMap(coming);
+    }
+
+    private static boolean needsPlace(WildcardLayout layout, Set<WildcardLayout> indexed) {
+        return !layout.equals(WildcardLayout.NONE) && !layout.tokens().equals(">") && !indexed.contains(layout);
     }
 
     private long comingBeyond(Set<WildcardLayout> indexed) {
         return coming.keySet().stream()
-                .filter(layout -> !indexed.contains(layout))
+                .filter(layout -> needsPlace(layout, indexed))
                 .count();
     }
 }
