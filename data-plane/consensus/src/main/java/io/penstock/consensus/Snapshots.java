@@ -53,6 +53,11 @@ public interface Snapshots {
             return 0;
         }
 
+        /** Whether the entry at {@link #index} was committed without this replica, so that a majority of others has it. */
+        default boolean committedWithoutTarget() {
+            return false;
+        }
+
         /** Reports how far the fetch has got. */
         default void progress(SnapshotProgress progress) {}
 

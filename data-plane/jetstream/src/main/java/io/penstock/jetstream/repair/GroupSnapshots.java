@@ -10,13 +10,8 @@ import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreTransfer;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,7 +19,6 @@ import org.slf4j.LoggerFactory;
 /** A group's streams on their way to a replica that is behind the log: the files of their checkpoints. */
 public final class GroupSnapshots implements Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
-    private static final long LOOP_SECONDS = 10;
 
     /** Puts other files in place while no stream is open. */
     public interface Replacement {
@@ -55,22 +49,7 @@ public final class GroupSnapshots implements Snapshots {
         group = context;
     }
 
-    /** The streams of this replica whose deletion or finished move the metadata records. Waits for the loop. */
-    private Set<Long> listDeleted() throws IOException {
-        Supplier<Set<Long>> list = () -> group.streams().all().stream()
-                .filter(this::hasLeft)
-                .map(StreamMachine::id)
-                .collect(Collectors.toSet());
-        try {
-            return CompletableFuture.supplyAsync(list, group.loop()).get(LOOP_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the copy was cancelled");
-        } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the group's loop does not list its deleted streams", e);
-        }
-    }
-
+    /** Whether the metadata records the stream's deletion or its finished move. */
     private boolean hasLeft(StreamMachine stream) {
         Assignments view = group.assignments();
         StreamAssignment now = view.get(stream.account(), stream.config().name());
@@ -112,8 +91,21 @@ public final class GroupSnapshots implements Snapshots {
                     }
 
                     @Override
-                    public Set<Long> deletedStreams() throws IOException {
-                        return listDeleted();
+                    public boolean committedWithoutTarget() {
+                        return fetcher.committedWithoutTarget();
+                    }
+
+                    @Override
+                    public Executor loop() {
+                        return group.loop();
+                    }
+
+                    @Override
+                    public Set<Long> deletedStreams() {
+                        return group.streams().all().stream()
+                                .filter(GroupSnapshots.this::hasLeft)
+                                .map(StreamMachine::id)
+                                .collect(Collectors.toSet());
                     }
 
                     @Override

@@ -134,22 +134,43 @@ class FullFollowerTest {
 
     @Test
     void aPurgeBringsBackAFollowerThatSomethingElseFilledToTheLastByte() throws Exception {
+        fillFollowerFromOutside();
+
+        filler.require("STREAM.PURGE.S", "");
+
+        awaitRecovery("S");
+        assertThat(nodes.node(2).log()).doesNotContain("ALARM");
+        assertQuietLogs();
+    }
+
+    @Test
+    void scatteredDeletionsBringBackAFollowerThatSomethingElseFilled() throws Exception {
+        fillFollowerFromOutside();
+
+        for (int sequence = 1; sequence <= 340; sequence++) {
+            if (sequence % 20 != 0) {
+                filler.require("STREAM.MSG.DELETE.S", "{'seq':" + sequence + ",'no_erase':true}");
+            }
+        }
+
+        awaitRecovery("S");
+        assertThat(messagesOn(2, "S")).isEqualTo(17);
+        assertThat(nodes.node(2).log()).doesNotContain("ALARM");
+        assertQuietLogs();
+    }
+
+    /** Leaves n2 with 140 of the stream's 340 messages, and no free byte. */
+    private void fillFollowerFromOutside() throws Exception {
         start(2);
         List.of("No space left on device", "waits for the disk", "cannot write").forEach(nodes::allowError);
         publish("S", 140);
         nodes.awaitWhole(0, "S", 3);
-        await("a checkpoint of the messages", () -> hasCheckpointOf(2, 4));
 
         fillUp(store(2).resolve("foreign"));
         await("another leader", () -> List.of("n0", "n1").contains(nodes.leader(0, "S")));
         publish("S", 200);
         other.stream("AFTER", "\"num_replicas\":3");
         await("a snapshot that does not fit", () -> nodes.node(2).log().contains("waits for room"));
-        filler.require("STREAM.PURGE.S", "");
-
-        awaitRecovery("S");
-        assertThat(nodes.node(2).log()).doesNotContain("ALARM");
-        assertQuietLogs();
     }
 
     @Test
@@ -219,18 +240,6 @@ class FullFollowerTest {
                             && file.toString().endsWith(".seg"))
                     .min(Comparator.naturalOrder())
                     .orElseThrow();
-        }
-    }
-
-    /** Whether the stream's manifest was written after so many of its segments were sealed. */
-    private boolean hasCheckpointOf(int node, int segments) throws IOException {
-        Path stream = oldestSegment(node).getParent();
-        long written = stream.resolve("manifest").toFile().lastModified();
-        try (var files = Files.list(stream)) {
-            return files.filter(file -> file.toString().endsWith(".idx"))
-                            .filter(file -> file.toFile().lastModified() < written)
-                            .count()
-                    >= segments;
         }
     }
 

@@ -74,8 +74,11 @@ final class Compaction {
         for (Block block : store.blocks) {
             FileBlock file = (FileBlock) block;
             boolean small = file.length < segmentBytes / 4 && file.indexBytes() < FileBlock.MOST_INDEX_BYTES / 4;
-            boolean candidate =
-                    file.sealed && file.indexed && !store.archived.covers(file) && (isSparse(file) || small);
+            boolean candidate = file.sealed
+                    && file.indexed
+                    && !store.archived.covers(file)
+                    && (isSparse(file) || small)
+                    && !store.obsolete.isGivenUp(file.path);
             boolean fits = candidate && run.takes(file, bytesLeft);
             if (fits && !run.indexTakes(file)) {
                 if (run.isWorthIt()) {
@@ -230,11 +233,6 @@ final class Compaction {
     /** Whether the copy is there. */
     boolean copied() {
         return copied;
-    }
-
-    /** Whether the copy is there, and compressed. */
-    boolean packed() {
-        return copied && target.packed;
     }
 
     /** The checkpoint's thread: makes the copy, unless the disk refuses; then all stays as it is. */

@@ -76,7 +76,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
 
     /** Loop: takes a block as it is now. */
     void freeze(FileBlock block) {
-        if (block.unforced) {
+        if (block.unforced && !store.obsolete.isGivenUp(block.path)) {
             block.unforced = false;
             forcing.add(new Unforced(block, block.checkpointed, block.length - block.checkpointed));
         }
@@ -118,7 +118,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         return progress == Progress.DONE
                 && (indexed.stream().anyMatch(each -> each.after != each.before)
                         || packings.stream().anyMatch(Compaction::copied)
-                        || compactions.stream().anyMatch(Compaction::packed));
+                        || compactions.stream().anyMatch(Compaction::copied));
     }
 
     /** Loop: the rest of the state. */

@@ -273,7 +273,7 @@ public final class FileStreamStore extends BlockStore {
     }
 
     /** Ends the active segment; answers it, or null when nothing in it is held. */
-    private FileBlock seal() {
+    FileBlock seal() {
         FileBlock sealing = active;
         sealing.flush();
         sealing.sealed = true;

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -43,6 +44,12 @@ final class ObsoleteFiles {
     /** Compressed files to be overwritten before they go: they held what was erased. */
     private final Set<Path> shredding = ConcurrentHashMap.newKeySet();
 
+    /** The segments among the files that wait for a checkpoint, also while one has taken them. */
+    private final Map<Path, LocalSegments.Segment> dropped = new ConcurrentHashMap<>();
+
+    /** Files that made room for a copy, although the store may still list their messages. */
+    private final Set<Path> givenUp = ConcurrentHashMap.newKeySet();
+
     private final List<Reader> readers = new ArrayList<>();
 
     void dropped(FileBlock block) {
@@ -55,7 +62,25 @@ final class ObsoleteFiles {
     }
 
     private boolean letGo(FileBlock block) {
-        return readers.stream().noneMatch(reader -> reader.blocks.contains(block)) && gone.addAll(block.files());
+        if (readers.stream().anyMatch(reader -> reader.blocks.contains(block))) {
+            return false;
+        }
+        if (LocalSegments.mayGiveUp(block)) {
+            dropped.put(block.path, LocalSegments.Segment.of(block));
+        }
+        return gone.addAll(block.files());
+    }
+
+    List<LocalSegments.Segment> droppedSegments() {
+        return List.copyOf(dropped.values());
+    }
+
+    void giveUp(Path segment) {
+        givenUp.add(segment);
+    }
+
+    boolean isGivenUp(Path segment) {
+        return givenUp.contains(segment);
     }
 
     /** Files that no frozen state reads. */
@@ -99,6 +124,8 @@ final class ObsoleteFiles {
                 disk.delete(path);
             }
             shredding.remove(path);
+            dropped.remove(path);
+            givenUp.remove(path);
         }
     }
 

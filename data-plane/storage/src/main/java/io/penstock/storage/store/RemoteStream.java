@@ -90,6 +90,34 @@ final class RemoteStream {
         return live;
     }
 
+    /** Estimates the bytes that a copy takes for the live messages between two sequences; 0 only if there are none. */
+    long fileBytes(long first, long last) throws IOException {
+        long bytes = 0;
+        for (Manifest.BlockEntry block : byLast.tailMap(first, true).values()) {
+            if (block.base() > last) {
+                break;
+            }
+            int from = ceiling(block, first);
+            int to = ceiling(block, last + 1);
+            if (SegmentLayout.deleted(block).nextClearBit(from) < to) {
+                bytes += Math.max(1, (long) block.fileBytes() * (to - from) / block.count());
+            }
+        }
+        return bytes;
+    }
+
+    /** The newest live message up to a sequence; 0 when there is none. */
+    long lastLive(long sequence) throws IOException {
+        for (Manifest.BlockEntry block : byLast.descendingMap().values()) {
+            int end = ceiling(block, sequence + 1);
+            int ordinal = end == 0 ? -1 : SegmentLayout.deleted(block).previousClearBit(end - 1);
+            if (ordinal >= 0) {
+                return layout(block).sequence(ordinal);
+            }
+        }
+        return 0;
+    }
+
     SegmentLayout layout(Manifest.BlockEntry block) throws IOException {
         if (cached != null && cached.entry().id() == block.id()) {
             return cached;

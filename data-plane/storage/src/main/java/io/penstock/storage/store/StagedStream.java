@@ -257,11 +257,6 @@ final class StagedStream {
             byte[] encoded = Outline.read(context.disk, directory, incarnation, block.id(), block.count(), _ -> {});
             return encoded == null ? -1 : Outline.times(encoded)[ordinal];
         }
-        return time(context, directory, layout, ordinal);
-    }
-
-    /** The time of a record in a segment that is not hollow; -1 when it is damaged. */
-    static long time(StoreContext context, Path directory, SegmentLayout layout, int ordinal) throws IOException {
         Path segment = directory.resolve(layout.entry().segmentName());
         DiskFile file = SegmentFiles.openRead(context.disk, segment, new StorageMetrics());
         try (InputStream in = CheckpointServer.range(file, layout.position(ordinal), layout.position(ordinal + 1))) {

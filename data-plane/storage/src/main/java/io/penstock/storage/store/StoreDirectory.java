@@ -222,6 +222,11 @@ public final class StoreDirectory implements StoreFactory {
         return transfer;
     }
 
+    /** By their directories. */
+    Map<Path, FileStreamStore> openStores() {
+        return Map.copyOf(open);
+    }
+
     List<Path> streamDirectories() {
         List<Path> found = new ArrayList<>();
         try {

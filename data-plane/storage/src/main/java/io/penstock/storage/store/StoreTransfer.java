@@ -7,6 +7,8 @@ import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.NoRoomException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.disk.DiskFile;
+import io.penstock.storage.file.FileStreamStore;
+import io.penstock.storage.file.LocalSegments;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.segment.SegmentFiles;
@@ -24,6 +26,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
@@ -49,8 +52,18 @@ public final class StoreTransfer {
             return 0;
         }
 
-        /** The incarnations of the target's streams that the cluster has deleted or moved away. Asked when room is short. */
-        default Set<Long> deletedStreams() throws IOException {
+        /** Whether the group committed the snapshot's last entry without the target, so that a majority of others has it all. */
+        default boolean committedWithoutTarget() {
+            return false;
+        }
+
+        /** Runs tasks where the target's stores are owned. */
+        default Executor loop() {
+            return Runnable::run;
+        }
+
+        /** The incarnations of the target's streams that the cluster has deleted or moved away. Called on the loop. */
+        default Set<Long> deletedStreams() {
             return Set.of();
         }
 
@@ -94,6 +107,9 @@ public final class StoreTransfer {
     /** Deleted streams whose segments have made room for a copy. Nothing of them is worth a quarantine. */
     private final Set<Path> emptied = ConcurrentHashMap.newKeySet();
 
+    /** Open streams that have given up segments for a copy. */
+    private final Set<Path> thinned = ConcurrentHashMap.newKeySet();
+
     /** Whether the last copy of all streams did not fit. */
     private volatile boolean lackedRoom;
 
@@ -132,7 +148,7 @@ public final class StoreTransfer {
         Path incoming = claim(INCOMING);
         try {
             unmark();
-            if (lackedRoom || StagedStream.room(context, root) < 0) {
+            if (lacksRoom()) {
                 makeRoom(source, incoming);
             }
             context.disk.createDirectories(incoming);
@@ -148,45 +164,29 @@ public final class StoreTransfer {
         }
     }
 
-    /** Removes the segments that the source has deleted, of all streams, since one may hold the room that another needs. */
-    private void makeRoom(Source source, Path incoming) throws IOException {
-        Set<Long> deleted = source.deletedStreams();
-        CheckpointClient client = new CheckpointClient(source);
-        Map<String, Long> applied = new HashMap<>();
-        client.list().forEach(stream -> applied.put(stream.name(), stream.appliedIndex()));
-        for (Path path : directory.streamDirectories()) {
-            String name = server.nameOf(path);
-            Manifest own = ownCheckpoint(path);
-            if (own == null) {
-                continue;
-            }
-            DeletedSegments segments = new DeletedSegments(context, path, own);
-            if (!applied.containsKey(name) && deleted.contains(own.incarnation())) {
-                emptied.add(path);
-                segments.removeAll();
-            } else if (applied.getOrDefault(name, 0L) > own.appliedIndex()) {
-                Manifest later = client.manifest(name);
-                if (later != null) {
-                    segments.removeDeletedIn(new RemoteStream(context, client, name, later));
-                }
-            }
-        }
-        for (String name : applied.keySet()) {
-            dropDeleted(client, name, incoming);
-        }
+    private boolean lacksRoom() throws IOException {
+        return lackedRoom || StagedStream.room(context, root) < 0;
     }
 
-    /** Drops what an earlier attempt has fetched of a stream and the source has deleted since. */
-    private void dropDeleted(CheckpointClient client, String name, Path incoming) throws IOException {
-        StagedStream staged = new StagedStream(context, root, incoming, name);
-        Manifest later = staged.resume(Purpose.CATCH_UP) ? client.manifest(name) : null;
-        if (later != null) {
-            RemoteStream remote = new RemoteStream(context, client, name, later);
-            for (Manifest.BlockEntry block : staged.blocks()) {
-                if (remote.countLive(block.base(), block.last()) == 0) {
-                    staged.drop(block);
-                }
+    /** Looks at all streams, since one may hold the room that another needs. */
+    private void makeRoom(Source source, Path incoming) throws IOException {
+        CheckpointClient client = new CheckpointClient(source);
+        CopyRoom room = new CopyRoom(context, source, client, thinned);
+        Set<Long> deleted = room.onLoop(source::deletedStreams);
+        Map<Path, FileStreamStore> stores = new HashMap<>(room.onLoop(directory::openStores));
+        stores.keySet().removeIf(this::isDiverged);
+        for (CheckpointSummary stream : client.list()) {
+            StagedStream staged = new StagedStream(context, root, incoming, stream.name());
+            room.freeDeleted(stream, stores.remove(staged.own()), ownCheckpoint(staged.own()), staged);
+        }
+        for (FileStreamStore absent : stores.values()) {
+            if (deleted.contains(StoreNames.incarnation(absent.directory))) {
+                emptied.add(absent.directory);
+                room.freeAll(absent);
             }
+        }
+        if (lacksRoom() && source.committedWithoutTarget()) {
+            room.freeSparse(root);
         }
     }
 
@@ -203,7 +203,9 @@ public final class StoreTransfer {
             Manifest own = ownCheckpoint(staged.own());
             long before = done;
             LongConsumer progress = bytes -> source.progress(before + Math.min(bytes, stream.bytes()), total);
-            if (own != null && CheckpointSummary.of(name, own).covers(stream, source.snapshotIndex())) {
+            if (own != null
+                    && !thinned.contains(staged.own())
+                    && CheckpointSummary.of(name, own).covers(stream, source.snapshotIndex())) {
                 staged.delete();
             } else if (!new StreamFetch(context, attempt, name, staged, own, progress).run()) {
                 marker.streams.remove(name);
@@ -427,7 +429,10 @@ public final class StoreTransfer {
         tell(repairDamage);
     }
 
-    /** Deletes what interrupted copies have left. On the loop, while the replica is current and repairs nothing. */
+    /**
+     * Deletes what interrupted copies have left, and reports the messages that were given up for them as damaged. On the
+     * loop, while the replica is current and repairs nothing.
+     */
     public void discardUnfinished() throws IOException {
         rounds.set(0);
         synchronized (fetching) {
@@ -439,6 +444,11 @@ public final class StoreTransfer {
                     directory.throwAway(staging);
                 }
             }
+        }
+        if (!thinned.isEmpty()) {
+            List<FileStreamStore> stores = List.copyOf(directory.openStores().values());
+            thinned.clear();
+            stores.forEach(store -> new LocalSegments(store).reportGivenUp());
         }
     }
 
@@ -474,6 +484,7 @@ public final class StoreTransfer {
         }
         unmark();
         directory.throwAway(incoming);
+        thinned.clear();
         rounds.incrementAndGet();
         tell(incomingDamage);
     }

@@ -39,7 +39,7 @@ class IncrementalCopyTest {
     /** Enough for seven subjects. */
     private static final long SUBJECT_RUNS = 400;
 
-    private static final class Replica implements StoreTransfer.Source {
+    static final class Replica implements StoreTransfer.Source {
         final StorageMetrics metrics = new StorageMetrics();
         final CopyThrottle throttle = CopyThrottle.unlimited();
         final StoreOptions options;

@@ -98,6 +98,11 @@ final class SnapshotTransfer {
         }
 
         @Override
+        public boolean committedWithoutTarget() {
+            return index > log.lastIndex();
+        }
+
+        @Override
         public byte[] manifest() throws IOException {
             try (InputStream in = open("")) {
                 return in.readAllBytes();
