@@ -68,6 +68,10 @@
       <artifactId>bcprov-lts8on</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-lts8on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.penstock</groupId>
       <artifactId>penstock-testkit</artifactId>
       <scope>test</scope>

@@ -83,6 +83,10 @@
       <artifactId>bcprov-lts8on</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-lts8on</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.penstock</groupId>
       <artifactId>penstock-testkit</artifactId>
       <scope>test</scope>

@@ -24,7 +24,8 @@ import java.util.zip.ZipOutputStream;
  */
 public final class MergeJars {
     /** ASN.1 and PEM for TLS; XSalsa20, Poly1305 and the registrar that they call, for xkeys; Ed25519 for nkeys. */
-    private static final Pattern BOUNCY_CASTLE = Pattern.compile("org/bouncycastle/(asn1/.*|util/.*|crypto/([^/]*"
+    private static final Pattern BOUNCY_CASTLE = Pattern.compile("org/bouncycastle/(asn1/.*|util/.*"
+            + "|openssl/(PEM[^/]*|jcajce/JcaPEMKeyConverter.*)|cert/CertIOException.*|jcajce/util/[^/]*JcaJceHelper.*|crypto/([^/]*"
             + "|constraints/.*|params/(D[HS]A?(Validation)?Parameters|KeyParameter|ParametersWithIV)\\.class"
             + "|prng/EntropySource.*|engines/(X?Salsa20Engine|Utils).*|macs/Poly1305.*"
             + "|digests/(SHA512|Long|Encodable|Utils).*)|math/(raw|ec/rfc7748|ec/rfc8032)/.*)");
@@ -81,7 +82,7 @@ public final class MergeJars {
         if (signature || name.equals("META-INF/MANIFEST.MF") || file.equals("module-info.class")) {
             return;
         }
-        if (jar.startsWith("bcprov") && !isUsed(name) && !file.startsWith("LICENSE")) {
+        if (jar.matches("bc(prov|pkix|util)-.*") && !isUsed(name) && !file.startsWith("LICENSE")) {
             return;
         }
         if (name.startsWith(NATIVE)) {

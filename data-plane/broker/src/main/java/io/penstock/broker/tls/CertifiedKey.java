@@ -2,18 +2,13 @@ package io.penstock.broker.tls;
 
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
 import java.security.SignatureException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAKey;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.List;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
-import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 
 /**
  * A private key with its certificate chain.
@@ -23,19 +18,14 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 public record CertifiedKey(PrivateKey key, List<X509Certificate> chain) {
     /** @throws IllegalArgumentException naming the file that cannot be used, or the two that do not belong together */
     public static CertifiedKey read(TlsOptions.Certificate files) {
-        List<X509Certificate> chain = PemFiles.chain(files.certFile());
-        PrivateKeyInfo encoded = PemFiles.privateKey(files.keyFile());
+        List<X509Certificate> chain = PemFiles.read(files.certFile()).chain();
         PublicKey certified = chain.getFirst().getPublicKey();
         String both = ": key " + files.keyFile() + ", certificate " + files.certFile();
-        ASN1ObjectIdentifier type = SubjectPublicKeyInfo.getInstance(certified.getEncoded())
-                .getAlgorithm()
-                .getAlgorithm();
-        if (!type.equals(encoded.getPrivateKeyAlgorithm().getAlgorithm())) {
-            throw new IllegalArgumentException("tls: private key type does not match public key type" + both);
-        }
         try {
-            PrivateKey key = KeyFactory.getInstance(certified.getAlgorithm())
-                    .generatePrivate(new PKCS8EncodedKeySpec(encoded.getEncoded()));
+            PrivateKey key = PemFiles.read(files.keyFile()).privateKey(certified);
+            if (!key.getAlgorithm().equals(certified.getAlgorithm())) {
+                throw new IllegalArgumentException("tls: private key type does not match public key type" + both);
+            }
             if (!isPair(key, certified)) {
                 throw new IllegalArgumentException("tls: private key does not match public key" + both);
             }

@@ -31,7 +31,7 @@ class PemFilesTest {
             Path file = file(a.certificatePem().strip() + between + b.certificatePem());
 
             assertThat(PemFiles.authorities(file)).containsExactly(a.certificate(), b.certificate());
-            assertThat(PemFiles.chain(file)).containsExactly(a.certificate(), b.certificate());
+            assertThat(PemFiles.read(file).chain()).containsExactly(a.certificate(), b.certificate());
         }
     }
 
@@ -39,7 +39,7 @@ class PemFilesTest {
     void readsAKeyThatWasJoinedToItsCertificate() throws Exception {
         Path file = file(a.certificatePem().strip() + a.keyPem());
 
-        assertThat(PemFiles.privateKey(file).getEncoded())
+        assertThat(PemFiles.read(file).privateKey(a.keys().getPublic()).getEncoded())
                 .isEqualTo(a.keys().getPrivate().getEncoded());
     }
 

@@ -1,14 +1,15 @@
 package io.penstock.connectors.spi;
 
 import io.penstock.connectorapi.Cause;
+import io.penstock.protocol.tls.KeyStores;
+import io.penstock.protocol.tls.Pem;
 import io.penstock.protocol.tls.ValidAuthorities;
 import io.penstock.support.tls.ServerCheck;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.net.impl.KeyStoreHelper;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -40,7 +41,9 @@ public record PemTls(TrustManagerFactory trust, KeyManagerFactory keys) {
 
     private static TrustManagerFactory readTrust(String ca) {
         try {
-            KeyStore store = ca == null || ca.isBlank() ? null : KeyStoreHelper.loadCA(Stream.of(Buffer.buffer(ca)));
+            KeyStore store = ca == null || ca.isBlank()
+                    ? null
+                    : KeyStores.trusting(Pem.of("tls.ca", ca).chain());
             TrustManagerFactory factory = ValidAuthorities.factory();
             factory.init(store);
             return factory;
@@ -52,10 +55,10 @@ public record PemTls(TrustManagerFactory trust, KeyManagerFactory keys) {
 
     private static KeyManagerFactory readKeys(String certificate, String key) {
         try {
-            // Vert.x's public PEM options would need a running Vertx instance.
-            KeyStore store =
-                    KeyStoreHelper.loadKeyCert(List.of(Buffer.buffer(key)), List.of(Buffer.buffer(certificate)));
-            return new KeyStoreHelper(store, KeyStoreHelper.DUMMY_PASSWORD, null).getKeyMgrFactory();
+            List<X509Certificate> chain = Pem.of("tls.certificate", certificate).chain();
+            PrivateKey own =
+                    Pem.of("secrets.tls_key", key).privateKey(chain.getFirst().getPublicKey());
+            return KeyStores.offering(own, chain);
         } catch (Exception e) {
             throw ConnectorException.stall(
                             Cause.TLS,
