@@ -96,6 +96,7 @@ public final class TestingHttpService implements AutoCloseable {
             }
             Answer answer = left.size() > 1 ? left.remove() : left.element();
             byte[] body = answer.body().getBytes(UTF_8);
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
             exchange.sendResponseHeaders(answer.status(), body.length);
             exchange.getResponseBody().write(body);
         }

@@ -59,11 +59,11 @@ public final class CheckCommand implements Callable<Integer> {
         String secret = settings.secretVariable("PENSTOCK_CONTROL_PLANE_CLIENT_SECRET");
         OutgoingTls tls = OutgoingTls.of(Trust.caFile(settings), true);
         try (HttpClient http = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(CONNECT_LIMIT)
-                .sslContext(tls.sslContext())
-                .build()) {
-            TemporaryLogin login = new TemporaryLogin(http, keycloakUrl, secret);
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(CONNECT_LIMIT)
+                        .sslContext(tls.sslContext())
+                        .build();
+                TemporaryLogin login = new TemporaryLogin(tls.sslContext(), keycloakUrl, secret)) {
             say("Checking " + console + " as " + login.email());
             if (attempt(Step.LOGIN, login::create)) {
                 checkAs(login, new ConsoleSession(http, console), tls);

@@ -1,9 +1,14 @@
 package io.penstock.admin.realm;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.keycloak.admin.client.resource.AuthenticationManagementResource;
+import org.keycloak.admin.client.resource.RealmResource;
+import org.keycloak.representations.idm.AuthenticationExecutionInfoRepresentation;
+import org.keycloak.representations.idm.AuthenticationFlowRepresentation;
+import org.keycloak.representations.idm.ClientRepresentation;
 
 /** Prepares the realm for organisations' identity providers, which the control plane adds. */
 final class Brokering {
@@ -15,12 +20,10 @@ final class Brokering {
     /** Through them, a session by a tenant's provider could change the person's Keycloak user. */
     private static final List<String> ACCOUNT_CLIENTS = List.of("account", "account-console");
 
-    private final AdminApi api;
-    private final String realm;
+    private final RealmResource realm;
     private final Consumer<String> report;
 
-    Brokering(AdminApi api, String realm, Consumer<String> report) {
-        this.api = api;
+    Brokering(RealmResource realm, Consumer<String> report) {
         this.realm = realm;
         this.report = report;
     }
@@ -28,33 +31,42 @@ final class Brokering {
     /** Call it last: Keycloak takes no provider without the flow, so none exists before the mapper that marks its sessions. */
     void apply(Clients clients) {
         for (String name : ACCOUNT_CLIENTS) {
-            clients.find(name)
-                    .filter(client -> client.path("enabled").asBoolean())
-                    .ifPresent(client -> {
-                        api.put(realm + "/clients/" + client.path("id").asText(), client.put("enabled", false));
-                        report.accept("client " + name + ": disabled");
-                    });
+            clients.find(name).filter(ClientRepresentation::isEnabled).ifPresent(client -> {
+                client.setEnabled(false);
+                realm.clients().get(client.getId()).update(client);
+                report.accept("client " + name + ": disabled");
+            });
         }
-        linkFlow();
+        linkFlow(realm.flows());
     }
 
-    private void linkFlow() {
-        String flows = realm + "/authentication/flows";
-        if (Fields.with(api.get(flows), "alias", LINK_FLOW).isEmpty()) {
-            api.post(flows, Map.of("alias", LINK_FLOW, "providerId", "basic-flow", "topLevel", true));
+    private void linkFlow(AuthenticationManagementResource flows) {
+        if (Fields.with(flows.getFlows(), AuthenticationFlowRepresentation::getAlias, LINK_FLOW)
+                .isEmpty()) {
+            var flow = new AuthenticationFlowRepresentation();
+            flow.setAlias(LINK_FLOW);
+            flow.setProviderId("basic-flow");
+            flow.setTopLevel(true);
+            flows.createFlow(flow).close();
             report.accept("flow " + LINK_FLOW);
         }
-        String steps = flows + "/" + LINK_FLOW + "/executions";
-        ObjectNode form = Fields.with(api.get(steps), "providerId", PASSWORD_FORM)
-                .orElseGet(() -> {
-                    api.post(steps + "/execution", Map.of("provider", PASSWORD_FORM));
-                    report.accept("flow " + LINK_FLOW + ": password form");
-                    return Fields.with(api.get(steps), "providerId", PASSWORD_FORM)
-                            .orElseThrow();
-                });
-        if (!"REQUIRED".equals(form.path("requirement").asText())) {
-            api.put(steps, form.put("requirement", "REQUIRED"));
+        AuthenticationExecutionInfoRepresentation form = passwordForm(flows).orElseGet(() -> {
+            flows.addExecution(LINK_FLOW, Map.of("provider", PASSWORD_FORM));
+            report.accept("flow " + LINK_FLOW + ": password form");
+            return passwordForm(flows).orElseThrow();
+        });
+        if (!"REQUIRED".equals(form.getRequirement())) {
+            form.setRequirement("REQUIRED");
+            flows.updateExecutions(LINK_FLOW, form);
             report.accept("flow " + LINK_FLOW + ": password required");
         }
+    }
+
+    private static Optional<AuthenticationExecutionInfoRepresentation> passwordForm(
+            AuthenticationManagementResource flows) {
+        return Fields.with(
+                flows.getExecutions(LINK_FLOW),
+                AuthenticationExecutionInfoRepresentation::getProviderId,
+                PASSWORD_FORM);
     }
 }

@@ -6,11 +6,21 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.admin.support.AdminException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.keycloak.admin.client.resource.ClientResource;
+import org.keycloak.admin.client.resource.ProtocolMappersResource;
+import org.keycloak.admin.client.resource.RealmResource;
+import org.keycloak.admin.client.resource.RoleScopeResource;
+import org.keycloak.admin.client.resource.RolesResource;
+import org.keycloak.representations.idm.ClientRepresentation;
+import org.keycloak.representations.idm.ClientScopeRepresentation;
+import org.keycloak.representations.idm.ProtocolMapperRepresentation;
 
 /** Keeps Penstock's clients as this release needs them. Addresses, mappers, scopes and roles that the operator added stay. */
 final class Clients {
@@ -18,51 +28,53 @@ final class Clients {
     private static final List<String> SET_ONCE = List.of(
             "name", "description", "webOrigins", "protocolMappers", "defaultClientScopes", "optionalClientScopes");
 
-    private final AdminApi api;
-    private final String realm;
+    private final RealmResource realm;
     private final Consumer<String> report;
 
-    Clients(AdminApi api, String realm, Consumer<String> report) {
-        this.api = api;
+    Clients(RealmResource realm, Consumer<String> report) {
         this.realm = realm;
         this.report = report;
     }
 
-    Optional<ObjectNode> find(String clientId) {
-        return Fields.with(api.get(realm + "/clients?clientId=" + clientId), "clientId", clientId);
+    Optional<ClientRepresentation> find(String clientId) {
+        return Fields.with(realm.clients().findByClientId(clientId), ClientRepresentation::getClientId, clientId);
     }
 
     /** Creates the client if it is missing. */
-    ObjectNode present(JsonNode shipped) {
-        String clientId = shipped.path("clientId").asText();
-        return find(clientId).orElseGet(() -> {
-            String id = api.post(realm + "/clients", shipped);
-            report.accept("client " + clientId);
-            return (ObjectNode) api.get(realm + "/clients/" + id);
+    ClientRepresentation present(ClientRepresentation shipped) {
+        return find(shipped.getClientId()).orElseGet(() -> {
+            realm.clients().create(shipped).close();
+            report.accept("client " + shipped.getClientId());
+            return find(shipped.getClientId()).orElseThrow();
         });
     }
 
-    void update(ObjectNode present, ObjectNode shipped) {
-        String name = "client " + present.path("clientId").asText();
-        ObjectNode next = present.deepCopy();
-        List<String> changed = Fields.merge(next, wanted(present, shipped));
+    void update(ClientRepresentation present, ClientRepresentation shipped) {
+        ObjectNode next = Fields.tree(present).without("protocolMappers");
+        List<String> changed = Fields.merge(next, wanted(next, Fields.tree(shipped)));
         if (!changed.isEmpty()) {
-            api.put(path(present), next.without(List.of("protocolMappers")));
-            report.accept(name + ": " + String.join(", ", changed));
+            resource(present).update(Fields.typed(next, ClientRepresentation.class));
+            changed(present, String.join(", ", changed));
         }
-        String mappers = path(present) + "/protocol-mappers/models";
-        for (JsonNode mapper : shipped.path("protocolMappers")) {
-            String mapperName = mapper.path("name").asText();
-            Optional<ObjectNode> known = Fields.with(present.path("protocolMappers"), "name", mapperName);
-            if (known.isEmpty()) {
-                api.post(mappers, mapper);
-            } else if (!Fields.merge(known.get(), mapper).isEmpty()) {
-                api.put(mappers + "/" + known.get().path("id").asText(), known.get());
-            } else {
-                continue;
-            }
-            report.accept(name + ": mapper " + mapperName);
+        Stream.ofNullable(shipped.getProtocolMappers())
+                .flatMap(List::stream)
+                .forEach(mapper -> update(present, mapper));
+    }
+
+    private void update(ClientRepresentation client, ProtocolMapperRepresentation shipped) {
+        ProtocolMappersResource mappers = resource(client).getProtocolMappers();
+        Optional<ObjectNode> known = Fields.with(
+                        client.getProtocolMappers(), ProtocolMapperRepresentation::getName, shipped.getName())
+                .map(Fields::tree);
+        if (known.isEmpty()) {
+            mappers.createMapper(shipped).close();
+        } else if (!Fields.merge(known.get(), Fields.tree(shipped)).isEmpty()) {
+            ProtocolMapperRepresentation next = Fields.typed(known.get(), ProtocolMapperRepresentation.class);
+            mappers.update(next.getId(), next);
+        } else {
+            return;
         }
+        changed(client, "mapper " + shipped.getName());
     }
 
     /** The shipped fields, with the present addresses except those of a former public URL. */
@@ -96,55 +108,56 @@ final class Clients {
     }
 
     /** Makes a scope of the realm a default scope of the client. Does nothing if the realm lacks that scope. */
-    void giveScope(JsonNode client, String name) {
-        if (Fields.texts(client.path("defaultClientScopes")).contains(name)) {
+    void giveScope(ClientRepresentation client, String name) {
+        if (Fields.with(client.getDefaultClientScopes(), scope -> scope, name).isPresent()) {
             return;
         }
-        Fields.with(api.get(realm + "/client-scopes"), "name", name).ifPresent(scope -> {
-            String id = scope.path("id").asText();
-            // Keycloak silently keeps a scope optional that is assigned already.
-            if (Fields.texts(client.path("optionalClientScopes")).contains(name)) {
-                api.delete(path(client) + "/optional-client-scopes/" + id);
-            }
-            api.put(path(client) + "/default-client-scopes/" + id, null);
-            report.accept("client " + client.path("clientId").asText() + ": scope " + name);
-        });
+        Fields.with(realm.clientScopes().findAll(), ClientScopeRepresentation::getName, name)
+                .ifPresent(scope -> {
+                    // Keycloak silently keeps a scope optional that is assigned already.
+                    if (Fields.with(client.getOptionalClientScopes(), optional -> optional, name)
+                            .isPresent()) {
+                        resource(client).removeOptionalClientScope(scope.getId());
+                    }
+                    resource(client).addDefaultClientScope(scope.getId());
+                    changed(client, "scope " + name);
+                });
     }
 
     /** Lets realm roles appear in the client's tokens. */
-    void showRoles(JsonNode client, List<String> names) {
-        String mappings = path(client) + "/scope-mappings/realm";
-        grant(
-                mappings,
-                realm + "/roles/",
-                names,
-                "client " + client.path("clientId").asText());
+    void showRoles(ClientRepresentation client, Collection<String> names) {
+        grant(client, resource(client).getScopeMappings().realmLevel(), realm.roles(), names);
     }
 
     /** Gives the client's service account roles of another client. */
-    void giveRoles(JsonNode client, String owner, List<String> names) {
-        JsonNode other = find(owner).orElseThrow(() -> new AdminException("the realm has no client " + owner));
-        String user = api.get(path(client) + "/service-account-user").path("id").asText();
+    void giveRoles(ClientRepresentation client, String owner, List<String> names) {
+        ClientRepresentation other =
+                find(owner).orElseThrow(() -> new AdminException("the realm has no client " + owner));
+        String user = resource(client).getServiceAccountUser().getId();
         grant(
-                realm + "/users/" + user + "/role-mappings/clients/"
-                        + other.path("id").asText(),
-                path(other) + "/roles/",
-                names,
-                "client " + client.path("clientId").asText());
+                client,
+                realm.users().get(user).roles().clientLevel(other.getId()),
+                resource(other).roles(),
+                names);
     }
 
-    private void grant(String mappings, String roles, List<String> names, String whose) {
+    private void grant(
+            ClientRepresentation client, RoleScopeResource granted, RolesResource roles, Collection<String> names) {
         List<String> missing = new ArrayList<>(names);
-        missing.removeAll(api.get(mappings).findValuesAsText("name"));
+        granted.listAll().forEach(role -> missing.remove(role.getName()));
         if (!missing.isEmpty()) {
-            api.post(
-                    mappings,
-                    missing.stream().map(name -> api.get(roles + name)).toList());
-            report.accept(whose + ": roles " + String.join(", ", missing));
+            granted.add(missing.stream()
+                    .map(name -> roles.get(name).toRepresentation())
+                    .toList());
+            changed(client, "roles " + String.join(", ", missing));
         }
     }
 
-    private String path(JsonNode client) {
-        return realm + "/clients/" + client.path("id").asText();
+    private ClientResource resource(ClientRepresentation client) {
+        return realm.clients().get(client.getId());
+    }
+
+    private void changed(ClientRepresentation client, String what) {
+        report.accept("client " + client.getClientId() + ": " + what);
     }
 }

@@ -6,10 +6,22 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.keycloak.util.JsonSerialization;
 
 /** Compares and merges Keycloak's representations. Pure. */
 final class Fields {
     private Fields() {}
+
+    static ObjectNode tree(Object representation) {
+        return JsonSerialization.mapper.valueToTree(representation);
+    }
+
+    /** Refuses a field that the class lacks. */
+    static <T> T typed(JsonNode tree, Class<T> type) {
+        return JsonSerialization.mapper.convertValue(tree, type);
+    }
 
     /** Writes the wanted fields into {@code present}, also in nested objects, and returns the names of those that differed. */
     static List<String> merge(ObjectNode present, JsonNode wanted) {
@@ -25,14 +37,12 @@ final class Fields {
         return changed;
     }
 
-    /** The element of a list whose field has this text. */
-    static Optional<ObjectNode> with(JsonNode list, String field, String value) {
-        for (JsonNode element : list) {
-            if (value.equals(element.path(field).asText())) {
-                return Optional.of((ObjectNode) element);
-            }
-        }
-        return Optional.empty();
+    /** The element whose field has this text. Keycloak gives null for an empty list. */
+    static <T> Optional<T> with(List<T> list, Function<T, String> field, String value) {
+        return Stream.ofNullable(list)
+                .flatMap(List::stream)
+                .filter(element -> value.equals(field.apply(element)))
+                .findFirst();
     }
 
     static List<String> texts(JsonNode list) {

@@ -7,10 +7,8 @@ import io.penstock.admin.support.Trust;
 import io.penstock.protocol.Durations;
 import io.penstock.support.tls.OutgoingTls;
 import java.io.PrintWriter;
-import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,8 +30,6 @@ public final class RealmCommand {
                 "  PENSTOCK_CONTROL_PLANE_CLIENT_SECRET"
             })
     static final class Apply implements Runnable {
-        private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
-
         @Spec
         private CommandSpec spec;
 
@@ -93,15 +89,11 @@ public final class RealmCommand {
                     .map(Boolean::parseBoolean)
                     .orElse(false);
             OutgoingTls tls = OutgoingTls.of(Trust.caFile(settings), withSystem);
-            HttpClient.Builder client = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(CONNECT_LIMIT)
-                    .sslContext(tls.sslContext());
             PrintWriter out = spec.commandLine().getOut();
-            try (HttpClient http = client.build()) {
-                AdminApi api = new AdminApi(http, Addresses.keycloak(url), "master", grant(settings));
+            try (AdminApi api = new AdminApi(tls.sslContext(), Addresses.keycloak(url), login(settings))) {
                 api.await(patience(), out::println);
-                new Realm(api, definition, out::println).apply(themeInstalled || api.hasLoginTheme(Branding.THEME));
+                new Realm(api, definition, out::println)
+                        .apply(() -> themeInstalled || api.hasLoginTheme(Branding.THEME));
             } finally {
                 out.flush();
             }
@@ -115,17 +107,15 @@ public final class RealmCommand {
             }
         }
 
-        private static Map<String, String> grant(Settings settings) {
+        private static AdminApi.Login login(Settings settings) {
             Optional<String> client = settings.environment("PENSTOCK_KEYCLOAK_ADMIN_CLIENT_ID");
             if (client.isPresent()) {
-                return Map.of(
-                        "grant_type", "client_credentials",
-                        "client_id", client.get(),
-                        "client_secret", settings.secretVariable("PENSTOCK_KEYCLOAK_ADMIN_CLIENT_SECRET"));
+                return new AdminApi.Login(
+                        "master", client.get(), null, settings.secretVariable("PENSTOCK_KEYCLOAK_ADMIN_CLIENT_SECRET"));
             }
             String user = settings.environment("PENSTOCK_KEYCLOAK_ADMIN_USER").orElse("admin");
-            String password = settings.secretVariable("PENSTOCK_KEYCLOAK_ADMIN_PASSWORD");
-            return Map.of("grant_type", "password", "client_id", "admin-cli", "username", user, "password", password);
+            return new AdminApi.Login(
+                    "master", "admin-cli", user, settings.secretVariable("PENSTOCK_KEYCLOAK_ADMIN_PASSWORD"));
         }
     }
 }

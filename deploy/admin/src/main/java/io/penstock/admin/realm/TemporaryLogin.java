@@ -1,15 +1,16 @@
 package io.penstock.admin.realm;
 
-import java.net.http.HttpClient;
-import java.time.Duration;
+import jakarta.ws.rs.core.Response;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
+import javax.net.ssl.SSLContext;
+import org.keycloak.admin.client.CreatedResponseUtil;
+import org.keycloak.representations.idm.CredentialRepresentation;
+import org.keycloak.representations.idm.UserRepresentation;
 
 /** A user of the realm without roles. Only this process knows its password, and its address can get no mail. */
-public final class TemporaryLogin {
+public final class TemporaryLogin implements AutoCloseable {
     private static final String REALM = "penstock";
-    private static final String USERS = "/realms/" + REALM + "/users";
 
     private final String email = "check-" + UUID.randomUUID().toString().substring(0, 8) + "@penstock.invalid";
     /** The prefix satisfies policies that demand each kind of character. */
@@ -19,10 +20,11 @@ public final class TemporaryLogin {
     private String id;
 
     /** @param clientSecret of the control plane's client, which may manage users */
-    public TemporaryLogin(HttpClient http, String keycloakUrl, String clientSecret) {
-        Map<String, String> grant = Map.of(
-                "grant_type", "client_credentials", "client_id", AdminApi.CONTROL_PLANE, "client_secret", clientSecret);
-        this.api = new AdminApi(http, Addresses.keycloak(keycloakUrl), REALM, grant);
+    public TemporaryLogin(SSLContext tls, String keycloakUrl, String clientSecret) {
+        this.api = new AdminApi(
+                tls,
+                Addresses.keycloak(keycloakUrl),
+                new AdminApi.Login(REALM, AdminApi.CONTROL_PLANE, null, clientSecret));
     }
 
     public String email() {
@@ -34,24 +36,28 @@ public final class TemporaryLogin {
     }
 
     public void create() {
-        api.await(Duration.ZERO, _ -> {});
-        List<?> credentials = List.of(Map.of("type", "password", "value", password));
-        id = api.post(
-                USERS,
-                Map.of(
-                        "username",
-                        email,
-                        "email",
-                        email,
-                        "emailVerified",
-                        true,
-                        "enabled",
-                        true,
-                        "credentials",
-                        credentials));
+        var credential = new CredentialRepresentation();
+        credential.setType(CredentialRepresentation.PASSWORD);
+        credential.setValue(password);
+        var user = new UserRepresentation();
+        user.setUsername(email);
+        user.setEmail(email);
+        user.setEmailVerified(true);
+        user.setEnabled(true);
+        user.setCredentials(List.of(credential));
+        api.call(keycloak -> {
+            try (Response created = keycloak.realm(REALM).users().create(user)) {
+                id = CreatedResponseUtil.getCreatedId(created);
+            }
+        });
     }
 
     public void delete() {
-        api.delete(USERS + "/" + id);
+        api.call(keycloak -> keycloak.realm(REALM).users().get(id).remove());
+    }
+
+    @Override
+    public void close() {
+        api.close();
     }
 }

@@ -8,11 +8,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.admin.TestingHttpService;
 import io.penstock.admin.support.Json;
-import java.net.http.HttpClient;
+import io.penstock.support.tls.OutgoingTls;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,14 +30,15 @@ class RealmTest {
     private static final String POLICY = "/browserSecurityHeaders/contentSecurityPolicy";
     private static final String GRANTS = "/users/u/role-mappings/clients/m";
 
-    @AutoClose
-    private static final HttpClient HTTP =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final SSLContext TLS = OutgoingTls.of(Optional.empty(), true).sslContext();
 
     @AutoClose
     private final TestingHttpService keycloak = new TestingHttpService("/admin/realms/penstock");
 
-    private final AdminApi api = new AdminApi(HTTP, keycloak.url(), "master", Map.of("password", "a&b"));
+    @AutoClose
+    private final AdminApi api =
+            new AdminApi(TLS, keycloak.url(), new AdminApi.Login("master", "admin-cli", "admin", "a&b"));
+
     private final List<String> said = new ArrayList<>();
     private final ObjectNode realm = new Definition("penstock", URL, "one", "two").realm();
     private final ObjectNode console = ((ObjectNode) realm.at("/clients/0").deepCopy()).put("id", "c");
@@ -42,7 +46,7 @@ class RealmTest {
 
     @BeforeEach
     void answerAsUpToDate() {
-        keycloak.answer(TOKEN, "{'access_token':'t'}");
+        keycloak.answer(TOKEN, "{'access_token':'t','expires_in':600}");
         has("/clients?clientId=realm-management", "[{'clientId':'realm-management','id':'m'}]");
         has("/clients?clientId=account", "[{'clientId':'account','id':'a','enabled':false}]");
         has("/clients?clientId=account-console", "[]");
@@ -74,7 +78,7 @@ class RealmTest {
                     Json.MAPPER.createArrayNode().add(client));
         }
         api.await(Duration.ZERO, said::add);
-        new Realm(api, new Definition("penstock", url, consoleSecret, "two"), said::add).apply(theme);
+        new Realm(api, new Definition("penstock", url, consoleSecret, "two"), said::add).apply(() -> theme);
         return keycloak.calls().stream()
                 .map(TestingHttpService.Call::route)
                 .filter(route -> !route.startsWith("GET") && !route.equals(TOKEN))
@@ -99,7 +103,15 @@ class RealmTest {
         keycloak.answer("GET ", 404, json("{}"));
 
         assertThat(apply(URL, "one", true)).containsExactly("POST /admin/realms");
-        assertThat(written("POST /admin/realms")).isEqualTo(realm);
+        JsonNode sent = written("POST /admin/realms");
+        // Keycloak's classes always write these defaults.
+        for (JsonNode role : sent.at("/roles/realm")) {
+            ((ObjectNode) role).remove("composite");
+        }
+        for (JsonNode mapper : sent.at("/clients/0/protocolMappers")) {
+            ((ObjectNode) mapper).remove("consentRequired");
+        }
+        assertThat(sent).isEqualTo(realm);
         assertThat(said).last().isEqualTo("The realm penstock is now up to date.");
     }
 
@@ -169,7 +181,7 @@ class RealmTest {
                         "POST " + STEPS + "/execution",
                         "PUT " + STEPS);
 
-        assertThat(written("POST " + GRANTS)).isEqualTo(json("[{'id':'i'}]"));
+        assertThat(written("POST " + GRANTS).findValuesAsText("id")).containsExactly("i");
         assertThat(written("PUT /clients/c/protocol-mappers/models/r").toString())
                 .contains("penstock_roles");
         assertThat(written("POST /clients/c/protocol-mappers/models").toString())
@@ -214,36 +226,82 @@ class RealmTest {
 
     @Test
     void namesTheScopeThatAnOperatorsAdminClientLacks() {
-        keycloak.answer("GET /x", 401, json("{'error':'HTTP 401 Unauthorized'}"));
-        AdminApi own = new AdminApi(HTTP, keycloak.url(), "master", Map.of("client_id", "deployer"));
+        keycloak.answer("GET ", 401, json("{'error':'HTTP 401 Unauthorized'}"));
 
-        assertThatThrownBy(() -> own.get("/realms/penstock/x"))
-                .hasMessageContainingAll("needs kc-admin-api", "realm master, under Clients > deployer");
+        try (AdminApi own = new AdminApi(TLS, keycloak.url(), new AdminApi.Login("master", "deployer", null, "s"))) {
+            assertThatThrownBy(() -> own.call(admin -> admin.realm("penstock").toRepresentation()))
+                    .hasMessageContainingAll("needs kc-admin-api", "realm master, under Clients > deployer");
+        }
     }
 
     @Test
     void theCheckNamesTheScopeThatTheControlPlaneLacks() {
-        keycloak.answer("POST /realms/penstock/protocol/openid-connect/token", "{'access_token':'t'}");
+        keycloak.answer("POST /realms/penstock/protocol/openid-connect/token", "{'access_token':'t','expires_in':600}");
         keycloak.answer("POST /users", 401, json("{'error':'HTTP 401 Unauthorized'}"));
 
-        assertThatThrownBy(new TemporaryLogin(HTTP, keycloak.url(), "two")::create)
-                .hasMessageContainingAll("penstock-control-plane", "needs kc-admin-api", "realm apply");
+        try (TemporaryLogin login = new TemporaryLogin(TLS, keycloak.url(), "two")) {
+            assertThatThrownBy(login::create)
+                    .hasMessageContainingAll("penstock-control-plane", "needs kc-admin-api", "realm apply");
+        }
     }
 
     @Test
-    void signsInAgainOnceAfterARefusal() {
-        keycloak.answer(TOKEN, "{'access_token':'fresh'}");
-        keycloak.answer("GET /x", 401, json("{}"));
-        keycloak.answer("GET /x", "{'a':1}");
-        keycloak.answer("GET /x", 403, json("{}"));
-        api.await(Duration.ZERO, said::add);
+    void readsANewRealmWithANewToken() {
+        keycloak.answer(TOKEN, "{'access_token':'fresh','expires_in':600}");
+        keycloak.answer("GET ", 404, json("{}"));
 
-        assertThat(api.get("/realms/penstock/x")).isEqualTo(json("{'a':1}"));
-        assertThat(keycloak.calls().getFirst().body()).isEqualTo("password=a%26b");
-        assertThat(keycloak.calls().getLast().headers().getFirst("Authorization"))
-                .isEqualTo("Bearer fresh");
-        assertThatThrownBy(() -> api.find("/realms/penstock/x")).hasMessageContaining("with 403");
-        assertThat(keycloak.calls()).hasSize(7);
+        assertThat(apply(URL, "one", true)).containsExactly("POST /admin/realms");
+        assertThat(keycloak.calls())
+                .filteredOn(call -> call.route().equals("GET "))
+                .map(call -> call.headers().getFirst("Authorization"))
+                .containsExactly("Bearer t", "Bearer fresh");
+    }
+
+    @Test
+    void aRefusedCreationStopsTheRunAndNamesTheCall() {
+        has("/authentication/flows", "[]");
+        keycloak.answer("POST /authentication/flows", 403, json("{'error':'no right'}"));
+
+        assertThatThrownBy(() -> apply(URL, "one", true))
+                .hasMessage(
+                        "Keycloak answered POST /admin/realms/penstock/authentication/flows with 403: {\"error\":\"no right\"}");
+    }
+
+    @Test
+    void keepsWhatALaterKeycloakAddsToTheUserProfile() {
+        has(
+                "/users/profile",
+                "{'later':1,'attributes':[{'name':'firstName','validations':{'person-name-prohibited-characters':{}}}]}");
+
+        assertThat(apply(URL, "one", true)).containsExactly("PUT /users/profile");
+        assertThat(written("PUT /users/profile"))
+                .isEqualTo(json("{'later':1,'attributes':[{'name':'firstName','validations':{}}]}"));
+    }
+
+    @Test
+    void waitsForAKeycloakThatStartsButNotForAWrongPasswordOrAddress() {
+        keycloak.forget(TOKEN);
+        keycloak.answer(TOKEN, 503, json("{}"));
+        keycloak.answer(TOKEN, 401, json("{'error':'invalid_grant'}"));
+        keycloak.answer(TOKEN, "'a page'");
+
+        assertThatThrownBy(() -> api.await(Duration.ofMinutes(5), said::add))
+                .hasMessageContainingAll("refuses the credentials of admin", "invalid_grant");
+        assertThatThrownBy(() -> api.await(Duration.ofMinutes(5), said::add))
+                .hasMessageContaining("is --url Keycloak's address?");
+        assertThat(said).singleElement().asString().startsWith("Waiting for Keycloak at " + keycloak.url());
+    }
+
+    @Test
+    void anAdminClientsSecretMayHoldAnyCharacter() {
+        try (AdminApi own = new AdminApi(TLS, keycloak.url(), new AdminApi.Login("master", "a:b", null, "c+d%e"))) {
+            own.await(Duration.ZERO, said::add);
+        }
+
+        String basic =
+                keycloak.calls().getFirst().headers().getFirst("Authorization").substring("Basic ".length());
+        assertThat(new String(Base64.getDecoder().decode(basic), StandardCharsets.UTF_8))
+                .isEqualTo("a%3Ab:c%2Bd%25e");
     }
 
     @ParameterizedTest
