@@ -25,7 +25,7 @@ import java.util.zip.ZipOutputStream;
 public final class MergeJars {
     /** ASN.1 and PEM for TLS; XSalsa20, Poly1305 and the registrar that they call, for xkeys; Ed25519 for nkeys. */
     private static final Pattern BOUNCY_CASTLE = Pattern.compile("org/bouncycastle/(asn1/.*|util/.*"
-            + "|openssl/(PEM[^/]*|jcajce/JcaPEMKeyConverter.*)|cert/CertIOException.*|jcajce/util/[^/]*JcaJceHelper.*|crypto/([^/]*"
+            + "|openssl/(PEM[^/]*|jcajce/JcaPEMKeyConverter.*)|jcajce/util/[^/]*JcaJceHelper.*|crypto/([^/]*"
             + "|constraints/.*|params/(D[HS]A?(Validation)?Parameters|KeyParameter|ParametersWithIV)\\.class"
             + "|prng/EntropySource.*|engines/(X?Salsa20Engine|Utils).*|macs/Poly1305.*"
             + "|digests/(SHA512|Long|Encodable|Utils).*)|math/(raw|ec/rfc7748|ec/rfc8032)/.*)");
@@ -82,7 +82,7 @@ public final class MergeJars {
         if (signature || name.equals("META-INF/MANIFEST.MF") || file.equals("module-info.class")) {
             return;
         }
-        if (jar.matches("bc(prov|pkix|util)-.*") && !isUsed(name) && !file.startsWith("LICENSE")) {
+        if (jar.matches("bc(prov|pkix|util)-.*") && !isUsed(jar, name) && !file.startsWith("LICENSE")) {
             return;
         }
         if (name.startsWith(NATIVE)) {
@@ -101,8 +101,8 @@ public final class MergeJars {
     }
 
     /** The server uses no more of Bouncy Castle; its thousands of other classes would lengthen every start. */
-    private static boolean isUsed(String name) {
-        return BOUNCY_CASTLE.matcher(name).matches();
+    private static boolean isUsed(String jar, String name) {
+        return !jar.startsWith("bcutil") && BOUNCY_CASTLE.matcher(name).matches();
     }
 
     private void add(String name, byte[] content) throws IOException {
