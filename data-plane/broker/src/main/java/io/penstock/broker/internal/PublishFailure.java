@@ -16,6 +16,8 @@ public enum PublishFailure {
     NOT_TAKEN(JsError.CLUSTER_NOT_AVAIL.of()),
     /** The publisher's node has no memory to keep the publish until a leader answers. */
     NO_MEMORY(JsError.STREAM_TOO_MANY_REQUESTS.of()),
+    /** The chunks that a leaf link has brought are not those of the object's description. */
+    BROKEN_UPLOAD(JsError.STREAM_STORE_FAILED.of("the object's chunks did not cross the leaf link whole and in order")),
     /** A leader may have taken the publish, and did not answer. */
     UNCONFIRMED(OwnError.PUBLISH_UNCONFIRMED.of("the stream did not confirm the message, which may be stored"));
 

@@ -63,6 +63,7 @@ final class LeafPublisher {
     private AccountLane counters;
     private byte[] cluster;
     private PublishGuard guard;
+    private LeafUploads uploads;
 
     /** Whether a subject that does not begin with {@code $} can be refused. */
     private boolean guardsAll;
@@ -96,6 +97,7 @@ final class LeafPublisher {
         counters = account.graph().lane(link.lane);
         link.outbound.egress.bind(counters.metered);
         cluster = bytes(link.peerCluster());
+        uploads = uploads == null ? new LeafUploads(link.lane, memory) : uploads;
         Permissions inbound = agreed.rules().inbound();
         guard = new PublishGuard(
                 inbound,
@@ -145,7 +147,9 @@ final class LeafPublisher {
                 if (!message.replySlice().isEmpty() && link.context.identity().cluster() != null) {
                     AckTimes.markUnknown(message.subjectSlice(), message.content(), imported);
                 }
-                router.route(message);
+                if (uploads.admit(message)) {
+                    router.route(message);
+                }
             }
         } finally {
             router.end(message);
