@@ -46,6 +46,7 @@ final class OwnInfo {
                 cluster.compression(),
                 cluster.permissions(),
                 lameDuck,
+                true,
                 lameDuck ? List.of() : context.node().leafUrls(),
                 context.node().gateways());
     }

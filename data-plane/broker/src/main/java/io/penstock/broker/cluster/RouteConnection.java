@@ -264,6 +264,11 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     }
 
     @Override
+    public boolean takesBucketGets() {
+        return remote.bucketGets();
+    }
+
+    @Override
     public Peer peer() {
         return new Peer(Peer.Kind.ROUTE, id, serverName());
     }

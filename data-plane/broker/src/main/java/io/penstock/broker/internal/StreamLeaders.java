@@ -26,6 +26,12 @@ public interface StreamLeaders {
          */
         boolean keepsRequests();
 
+        /** Whether the request is a direct get that followers answer too. Only those of object buckets have a target. */
+        boolean anyReplicaAnswers(String subject);
+
+        /** Whether this node has a replica that answers direct gets. */
+        boolean hasReplicaHere();
+
         /** The last known leader. Null if the stream is gone, or its group has had no quorum for as long as requests wait. */
         Leader leader();
 

@@ -88,6 +88,9 @@ final class StreamSender {
             return false;
         }
         RequestId.Kind kind = ClientRequest.kindOf(message);
+        if (kind == RequestId.Kind.GET && goesToAnyReplica(message)) {
+            return false;
+        }
         Policy policy = ClientRequest.policyOf(message, kind);
         if (policy == Policy.UNNUMBERED && queue.mayBypass(now)) {
             return false;
@@ -136,6 +139,15 @@ final class StreamSender {
             }
         }
         return true;
+    }
+
+    /**
+     * Whether a bucket's direct get takes ordinary routing. One that must leave this node goes to the leader and is kept,
+     * because a put waits until its deadline if the node that has its get dies.
+     */
+    private boolean goesToAnyReplica(Envelope message) {
+        return stream.anyReplicaAnswers(message.route())
+                && (stream.hasReplicaHere() || route == null || !route.takesBucketGets());
     }
 
     /**
@@ -243,7 +255,9 @@ final class StreamSender {
         account.graph().lane(router.lane()).resent++;
         noteLeader(message);
         Target taker = router.leaders().streamOf(message);
-        if (taker == null || !taker.key().equals(stream.key())) {
+        if (taker == null
+                || !taker.key().equals(stream.key())
+                || (route != null && !route.takesBucketGets() && taker.anyReplicaAnswers(message.route()))) {
             answerHere(id, AnswerBatch.Outcome.NO_SUBSCRIBER);
         } else {
             toLeader(message, id);

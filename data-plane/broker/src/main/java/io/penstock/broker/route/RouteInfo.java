@@ -29,6 +29,7 @@ import java.util.TreeSet;
  * @param accounts accounts it wants a connection of their own for
  * @param permissions what crosses its routes, for monitoring
  * @param lameDuck whether clients should go elsewhere
+ * @param bucketGets whether it takes numbered direct gets for every bucket that it leads
  * @param leafUrls {@code host:port} of its leaf node listener
  * @param gateways null unless it has gateways, and so reads the lines that name a region
  */
@@ -49,6 +50,7 @@ public record RouteInfo(
         CompressionMode compression,
         RoutePermissions permissions,
         boolean lameDuck,
+        boolean bucketGets,
         List<String> leafUrls,
         GatewayGossip gateways) {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -80,6 +82,7 @@ public record RouteInfo(
                 compression,
                 permissions,
                 lameDuck,
+                bucketGets,
                 leafUrls,
                 gateways);
     }
@@ -103,6 +106,7 @@ public record RouteInfo(
                 compression,
                 permissions,
                 lameDuck,
+                bucketGets,
                 leafUrls,
                 gateways);
     }
@@ -129,6 +133,7 @@ public record RouteInfo(
         list(json, "connect_urls", clientUrls);
         list(json, "ws_connect_urls", webSocketUrls);
         flag(json, "ldm", lameDuck);
+        flag(json, "bucket_gets", bucketGets);
         // 0.6.0 uses these features only with a node that names them.
         json.put("queue_relay", true).put("traces", true).put("leaf_origins", true);
         list(json, "leafnode_urls", leafUrls);
@@ -233,6 +238,7 @@ public record RouteInfo(
                 CompressionMode.of(json.path("compression").asText("")),
                 new RoutePermissions(subjects(json.path("import")), subjects(json.path("export"))),
                 json.path("ldm").asBoolean(),
+                json.path("bucket_gets").asBoolean(),
                 texts(json.path("leafnode_urls")),
                 GatewayGossip.read(json));
     }

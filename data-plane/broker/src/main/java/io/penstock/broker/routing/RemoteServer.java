@@ -17,6 +17,11 @@ public interface RemoteServer {
     /** Whether messages of this origin are sent to it at all. */
     boolean takesFrom(Origin origin);
 
+    /** Whether a bucket's leader there takes numbered direct gets without leader reads. A node of 0.6.0 does not. */
+    default boolean takesBucketGets() {
+        return false;
+    }
+
     /** How a trace names the connection. */
     Peer peer();
 

@@ -65,7 +65,8 @@ class LeafUploadsTest {
         byte[] digest = MessageDigest.getInstance("SHA-256").digest("aabbc".getBytes(UTF_8));
         return publish(
                 "$O." + bucket + ".M.name",
-                "{\"nuid\":\"upload\",\"chunks\":3,\"digest\":\"SHA-256=%s\"}".formatted(encoder.encodeToString(digest)));
+                "{\"nuid\":\"upload\",\"chunks\":3,\"digest\":\"SHA-256=%s\"}"
+                        .formatted(encoder.encodeToString(digest)));
     }
 
     private boolean passes(String lines) throws IOException {
@@ -75,17 +76,23 @@ class LeafUploadsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = ';', value = {"bb,aa,c", "bb,bb,c", "bb,c,c", "bb,c", "aa,bb,bb,c"})
+    @CsvSource(
+            delimiter = ';',
+            value = {"bb,aa,c", "bb,bb,c", "bb,c,c", "bb,c", "aa,bb,bb,c"})
     void aDescriptionOfOtherChunksIsRefused(String sent) throws Exception {
-        assertThat(passes(chunks("B", sent) + description("B", Base64.getUrlEncoder()))).isFalse();
+        assertThat(passes(chunks("B", sent) + description("B", Base64.getUrlEncoder())))
+                .isFalse();
 
         assertThat(leaf.until("in order")).contains("\"err_code\":10077");
     }
 
     @ParameterizedTest
-    @CsvSource(delimiter = ';', value = {"aa,bb,c; true", "aa,bb,c; false", "aa,bb,c,; true"})
+    @CsvSource(
+            delimiter = ';',
+            value = {"aa,bb,c; true", "aa,bb,c; false", "aa,bb,c,; true"})
     void aWholePutPasses(String sent, boolean usual) throws Exception {
-        Base64.Encoder encoder = usual ? Base64.getUrlEncoder() : Base64.getEncoder().withoutPadding();
+        Base64.Encoder encoder =
+                usual ? Base64.getUrlEncoder() : Base64.getEncoder().withoutPadding();
 
         assertThat(passes(chunks("B", sent) + description("B", encoder))).isTrue();
     }
@@ -95,12 +102,14 @@ class LeafUploadsTest {
         RawClient foreign = hub.leaf(0, "b", "other", "OTHER");
         foreign.exchange(chunks("B", "wrong"));
 
-        assertThat(passes(publish("$O.B.C.another", "x") + description("B", Base64.getUrlEncoder()))).isTrue();
+        assertThat(passes(publish("$O.B.C.another", "x") + description("B", Base64.getUrlEncoder())))
+                .isTrue();
     }
 
     @Test
     void theEndOfAPutIntoTheEdgeSitesOwnBucketPasses() throws Exception {
-        assertThat(passes(chunks("OWN", "c") + description("OWN", Base64.getUrlEncoder()))).isTrue();
+        assertThat(passes(chunks("OWN", "c") + description("OWN", Base64.getUrlEncoder())))
+                .isTrue();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.FormerNames;
 import io.penstock.jetstream.account.Standing;
+import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.health.NodeHealth;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
@@ -142,6 +143,7 @@ public final class ClusterLeaders implements StreamLeaders {
         /** Null for a replicated stream. */
         private final Leader solo;
 
+        private final boolean isBucket;
         private final boolean isRemoteBucket;
 
         KnownStream(Name name, Object version, StreamAssignment assignment) {
@@ -159,15 +161,16 @@ public final class ClusterLeaders implements StreamLeaders {
                     .getBytes(StandardCharsets.ISO_8859_1);
             String node = SoloNames.node(assignment.group());
             this.solo = node == null ? null : new Leader(assignment.group(), node, 0);
-            this.isRemoteBucket = Failover.firstName(assignment.config()).startsWith("OBJ_")
-                    && !hosts.control().options().serverName().equals(node);
+            this.isBucket = Failover.firstName(assignment.config()).startsWith("OBJ_");
+            this.isRemoteBucket =
+                    isBucket && !hosts.control().options().serverName().equals(node);
         }
 
         boolean isCurrent() {
             return version == version() && remoteChanges == account.remote().changes();
         }
 
-        /** Whether only this stream's leader handles such a request under that name. */
+        /** Whether this stream's leader takes such a request under that name. */
         boolean takes(String prefix, String asked) {
             StreamConfig config = assignment.config();
             // Under a former name, management reads the superseded stream, and only the metadata leader forwards that.
@@ -175,9 +178,21 @@ public final class ClusterLeaders implements StreamLeaders {
                     && (prefix.equals(MSG_GET) || machine.state().stream(name.account, asked) != null)) {
                 return false;
             }
-            return !prefix.equals(DIRECT_GET)
-                    || (config.allowDirect()
-                            && ReplicaCount.readsAtLeader(account.access().limits(), config));
+            return !prefix.equals(DIRECT_GET) || (config.allowDirect() && (isBucket || readsAtLeader()));
+        }
+
+        private boolean readsAtLeader() {
+            return ReplicaCount.readsAtLeader(account.access().limits(), assignment.config());
+        }
+
+        @Override
+        public boolean anyReplicaAnswers(String subject) {
+            return isBucket && subject.startsWith(DIRECT_GET) && !readsAtLeader();
+        }
+
+        @Override
+        public boolean hasReplicaHere() {
+            return account.directory().loopOf(name.stream) != StreamDirectory.NOWHERE;
         }
 
         @Override

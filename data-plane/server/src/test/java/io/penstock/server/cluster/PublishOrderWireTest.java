@@ -153,26 +153,31 @@ class PublishOrderWireTest {
         }
     }
 
-    @Test
-    void aPutsRequestsAreAnsweredWhenTheOnlyNodeOfItsBucketDies() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aPutsRequestsAreAnsweredWhenTheOnlyNodeOfItsBucketDies(boolean leaderReads) throws Exception {
+        String bucket = "OBJ_" + leaderReads;
+        String prefix = "$O." + leaderReads;
+        String describe = "$JS.API.DIRECT.GET." + bucket + "." + prefix + ".M.name";
         try (TestingClient client = connect(0, "a")) {
             client.stream(
-                    "OBJ_ONE",
-                    "'subjects':['$O.ONE.>'],'allow_direct':true,'metadata':{'penstock.leader_reads':'true'}");
+                    bucket,
+                    "'subjects':['%s.>'],'allow_direct':true,'metadata':{'penstock.leader_reads':'%s'}"
+                            .formatted(prefix, leaderReads));
         }
-        int holder = Integer.parseInt(nodes.awaitLeader(0, "OBJ_ONE").substring(1));
+        int holder = Integer.parseInt(nodes.awaitLeader(0, bucket).substring(1));
         try (TestingClient client = connect(holder + 1, "a")) {
-            client.awaitMessages("OBJ_ONE", 0);
-            Message absent = publish(client, "$JS.API.DIRECT.GET.OBJ_ONE.$O.ONE.M.name", 1, 0)
-                    .nextMessage(TestingClient.PATIENCE);
+            client.awaitMessages(bucket, 0);
+            Message absent = publish(client, describe, 1, 0).nextMessage(TestingClient.PATIENCE);
             assertThat(absent.getStatus().getCode()).isEqualTo(404);
-            assertThat(await(publish(client, "$O.ONE.C.upload", 4, 131_072), 4)).noneMatch(ack -> ack.has("error"));
+            assertThat(await(publish(client, prefix + ".C.upload", 4, 131_072), 4))
+                    .noneMatch(ack -> ack.has("error"));
             nodes.node(holder).signal("STOP");
-            Subscription chunk = publish(client, "$O.ONE.C.upload", 1, 1);
-            Subscription get = publish(client, "$JS.API.DIRECT.GET.OBJ_ONE.$O.ONE.M.name", 1, 0);
+            Subscription chunk = publish(client, prefix + ".C.upload", 1, 1);
+            Subscription get = publish(client, describe, 1, 0);
             Subscription purge = client.nats().subscribe(client.nats().createInbox());
-            byte[] filter = "{\"filter\":\"$O.ONE.C.earlier\"}".getBytes(StandardCharsets.UTF_8);
-            client.nats().publish("$JS.API.STREAM.PURGE.OBJ_ONE", purge.getSubject(), filter);
+            byte[] filter = "{\"filter\":\"%s.C.earlier\"}".formatted(prefix).getBytes(StandardCharsets.UTF_8);
+            client.nats().publish("$JS.API.STREAM.PURGE." + bucket, purge.getSubject(), filter);
             client.nats().flush(TestingClient.PATIENCE);
             nodes.kill(holder);
 
