@@ -6,5 +6,6 @@ prove_backup() {
   require weed
   build_all
   mvn_run -Dquick -pl control-plane -Dtest=RealSnapshotsTest -Dtest.excluded.tags= test
+  mvn_run -Dquick -pl local-stack -Dtest=ReleasedRestoreTest -Dtest.excluded.tags= test
   playwright_proof backup
 }

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -55,13 +56,16 @@ final class TestingStack implements AutoCloseable {
 
     /** Unpacks the home that a release wrote, and returns its tenant's ids and API token. */
     static JsonNode unpackRelease(String release, Path folder) throws IOException, InterruptedException {
-        String archive =
-                FIXTURES.resolve(release).resolve("stack-test-keys.tar.gz").toString();
+        unpack(release, "stack-test-keys.tar.gz", folder);
+        return JSON.readTree(folder.resolve("tenant.json").toFile());
+    }
+
+    static void unpack(String release, String name, Path folder) throws IOException, InterruptedException {
+        String archive = FIXTURES.resolve(release).resolve(name).toString();
         assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", folder.toString())
                         .start()
                         .waitFor())
                 .isZero();
-        return JSON.readTree(folder.resolve("tenant.json").toFile());
     }
 
     /** Starts PostgreSQL with the dumps that {@link #unpackRelease} left in the folder. */
@@ -76,7 +80,11 @@ final class TestingStack implements AutoCloseable {
             String dump = Files.readString(folder.resolve(database + ".sql"));
             execute(database, dump.replace("CREATE SCHEMA ", "CREATE SCHEMA IF NOT EXISTS "));
         }
-        // The token's life is the only stored value that is changed.
+        extendTokens();
+    }
+
+    /** The token's life is the only stored value that is changed. */
+    void extendTokens() throws SQLException {
         execute("control_plane", "update control_plane.api_token set expires_at = now() + interval '1 day'");
     }
 
@@ -100,6 +108,17 @@ final class TestingStack implements AutoCloseable {
 
     void stop(String service) {
         stop(StackState.load(stack.home().state()).services().get(service));
+    }
+
+    /** Sends SIGKILL to every service and to PostgreSQL's child processes, and waits for their end. */
+    void kill() {
+        List<ProcessHandle> processes = StackState.load(stack.home().state()).services().values().stream()
+                .map(StackState.Started::alive)
+                .filter(Objects::nonNull)
+                .flatMap(process -> Stream.concat(Stream.of(process), process.descendants()))
+                .toList();
+        processes.forEach(ProcessHandle::destroyForcibly);
+        processes.forEach(process -> process.onExit().join());
     }
 
     private static void stop(StackState.Started started) {
