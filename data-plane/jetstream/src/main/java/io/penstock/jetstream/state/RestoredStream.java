@@ -67,7 +67,9 @@ public final class RestoredStream {
             throw new IllegalArgumentException("consumer " + name + " is in the archive twice");
         }
         scratch.consumerRecords().put(name, config, ConsumerAction.CREATE, now, limit, null);
-        ConsumerProgress checked = progress.within(lastSequence, config.ackPolicy());
+        // A consumer may wait for a start sequence beyond the stream's end.
+        long furthest = Math.max(lastSequence, config.optStartSeq() - 1);
+        ConsumerProgress checked = progress.within(furthest, config.ackPolicy());
         scratch.consumerTable().edit(scratch.consumer(name), consumer -> consumer.take(checked));
     }
 

@@ -129,6 +129,19 @@ class BackupTest {
     }
 
     @Test
+    void aRestoredConsumerStillWaitsForItsStartSequence() throws InterruptedException {
+        createConsumer("later", ",'deliver_policy':'by_start_sequence','opt_start_seq':6");
+        assertThat(error(restore(backUp("")))).isZero();
+        for (int i = 4; i <= 6; i++) {
+            publish(i);
+        }
+
+        assertThat(api("CONSUMER.INFO.S.later", "").path("num_pending").asInt()).isEqualTo(1);
+        assertThat(next(server.send("$JS.API.CONSUMER.MSG.NEXT.S.later", "")).reply())
+                .contains(".later.1.6.1.");
+    }
+
+    @Test
     void aWatcherThatResumedAboveTheLimitDoesNotStopTheRestore() throws InterruptedException {
         limit(-1, 1);
         createConsumer("worker", "");
