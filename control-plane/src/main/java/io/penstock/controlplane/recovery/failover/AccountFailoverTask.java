@@ -248,7 +248,7 @@ class AccountFailoverTask implements DueHandler {
         }
         return switch (Moves.next(run.job(), run.survey().streams(), line)) {
             case Move.None none ->
-                // A return has done its part for a stream whose side stream must stay.
+                // A return succeeds once the stream is live at home, even if its side stream cannot be republished.
                 none.reason() == null || (line.live().isPresent() && run.job().action() == AccountJob.Action.RETURN)
                         ? new Step(step.name(), SUCCEEDED, null)
                         : new Step(step.name(), FAILED, none.reason());
