@@ -13,8 +13,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.flywaydb.core.Flyway;
 import org.flywaydb.core.api.configuration.FluentConfiguration;
+import org.flywaydb.core.api.output.MigrateResult;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -71,9 +73,24 @@ class OldRowsTest {
         run("update account set chosen_limits = 'streams', archive_bytes = 5, plan_tags = 't' where id = 'recent'");
         writeInLayers("usual");
 
-        flyway.target("latest").load().migrate();
+        flyway.target("695").load().migrate();
+        migrateBesideATransaction(flyway.target("latest").load());
 
         writeInLayers("own");
+    }
+
+    /** A running replica uses the tables in another order than the migrations. Neither may end in a deadlock. */
+    private static void migrateBesideATransaction(Flyway flyway) throws Exception {
+        admin.setAutoCommit(false);
+        run("select from notification_channel");
+        CompletableFuture<MigrateResult> migrated = CompletableFuture.supplyAsync(flyway::migrate);
+        while (!migrated.isDone()
+                && column("select mode from pg_locks where not granted").isEmpty()) {
+            Thread.sleep(20);
+        }
+        run("update alert_rule set name = name; update advisor_state set omitted = 0");
+        admin.setAutoCommit(true);
+        assertThat(migrated.join().success).isTrue();
     }
 
     @AfterAll
