@@ -78,7 +78,7 @@ public class DueTasks {
             DueHandler found = handlers.stream()
                     .filter(handler -> handler.kind().equals(task.kind()))
                     .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("nobody handles " + task.kind()));
+                    .orElseThrow();
             if (found.removesData() && tenancy.runAs(task.orgId(), scope -> holds.isHeld(scope.orgId()))) {
                 tenancy.worker(() -> sql.update(
                         "update due_task set due_at = ?3 where kind = ?1 and ref = ?2",
@@ -105,23 +105,25 @@ public class DueTasks {
         }
     }
 
-    /** Leases due tasks, either of the kinds that run in parallel or of all others. */
+    /**
+     * Leases due tasks, either of the kinds that run in parallel or of the other known ones. A kind that only a later
+     * release knows stays due for its replicas.
+     */
     List<Task> take(boolean parallel, Instant lease, int most) {
-        String parallelKinds = handlers.stream()
-                .filter(DueHandler::runsInParallel)
+        String kinds = handlers.stream()
+                .filter(handler -> handler.runsInParallel() == parallel)
                 .map(DueHandler::kind)
                 .collect(Collectors.joining(" "));
         return tenancy.worker(() -> sql.list(
                 "update due_task set due_at = ?2 where (kind, ref) in (select kind, ref from due_task"
-                        + " where due_at <= ?1 and (kind = any(string_to_array(?4, ' '))) = ?5"
+                        + " where due_at <= ?1 and kind = any(string_to_array(?4, ' '))"
                         + " order by due_at limit ?3 for update skip locked)"
                         + " returning kind, ref, org_id, account_id, attempts",
                 row -> new Task(row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getInt(5)),
                 clock.instant(),
                 lease,
                 most,
-                parallelKinds,
-                parallel));
+                kinds));
     }
 
     /** False if the task no longer has that lease. */

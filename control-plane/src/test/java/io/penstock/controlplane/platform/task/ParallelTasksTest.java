@@ -88,6 +88,26 @@ class ParallelTasksTest extends TenantWithBroker {
         assertThat(runsOf(tenant)).isEqualTo(1);
     }
 
+    @Test
+    void aKindOfALaterReleaseIsLeftToItsReplicas() {
+        DueTasks due = bean(DueTasks.class);
+        Instant longAgo = Instant.parse("2020-01-01T00:00:00Z");
+        bean(Tenancy.class).runAs(tenant.org(), scope -> {
+            due.add(scope, "testing.later", tenant.account(), tenant.account(), longAgo);
+            return null;
+        });
+
+        due.round();
+        bean(ParallelTasks.class).round();
+
+        assertThat(select("select ref from due_task where attempts = 0 and due_at = '" + longAgo + "' and"))
+                .containsExactly(tenant.account());
+        bean(Tenancy.class).runAs(tenant.org(), _ -> {
+            due.remove("testing.later", tenant.account());
+            return null;
+        });
+    }
+
     private static void add(Tenant owner, int count) {
         bean(Tenancy.class).runAs(owner.org(), scope -> {
             IntStream.range(0, count)
