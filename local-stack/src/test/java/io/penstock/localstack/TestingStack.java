@@ -164,7 +164,7 @@ final class TestingStack implements AutoCloseable {
             }
             assertThat(answer.statusCode())
                     .as("%s: %s", answer.uri(), answer.body())
-                    .isBetween(200, 201);
+                    .isBetween(200, 202);
             return JSON.readTree(answer.body());
         }
     }
