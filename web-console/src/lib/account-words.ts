@@ -26,10 +26,6 @@ export function ackWindow(declared: number, account: Account | undefined, replic
   return most > 0 ? Math.min(declared, most) : declared;
 }
 
-export function storageLimit(account: Account): number {
-  return jetStream(account).storage_bytes;
-}
-
 /** The streams that the list shows. The limit also counts buckets, snapshots and deleted streams. */
 export function ownStreams(usage: NonNullable<Account['usage']>): number {
   return usage.streams - (usage.kv_buckets ?? 0) - (usage.object_buckets ?? 0) - (usage.hidden_streams ?? 0);

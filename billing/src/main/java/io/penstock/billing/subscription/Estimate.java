@@ -76,9 +76,4 @@ public record Estimate(
     public long total() {
         return lines.stream().mapToLong(Line::amount).sum();
     }
-
-    /** The total without fees. */
-    public long usageTotal() {
-        return meters.stream().mapToLong(Meter::amount).sum();
-    }
 }

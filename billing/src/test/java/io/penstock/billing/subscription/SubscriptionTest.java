@@ -478,7 +478,9 @@ class SubscriptionTest extends InvoicingTest {
 
         transactions.worker(() -> {
             assertThat(estimates.thisMonth(org.id()).total()).isEqualTo(2900 + 450);
-            assertThat(estimates.withMoreUsage(org.id()).apply(egress("100")).usageTotal())
+            assertThat(estimates.withMoreUsage(org.id()).apply(egress("100")).meters().stream()
+                            .mapToLong(Estimate.Meter::amount)
+                            .sum())
                     .isEqualTo(1350);
             assertThat(estimates.thisMonth(free.id()).capReached()).isFalse();
             return assertThat(estimates

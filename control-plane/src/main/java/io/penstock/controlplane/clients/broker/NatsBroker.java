@@ -390,19 +390,16 @@ public class NatsBroker implements Broker {
     private long count(Connection connection) throws IOException {
         long open = 0;
         boolean told = false;
-        boolean oursApart = false;
         for (JsonNode answer : askNodes(connection)) {
             for (JsonNode account : answer.at("/data/account_statz")) {
                 open += account.path("conns").asLong();
                 told = true;
-                oursApart |= account.has("management_conns");
             }
         }
         if (!told) {
             throw new IOException("no node answered");
         }
-        // A node that does not count management connections apart has ours in its number.
-        return oursApart ? open : Math.max(0, open - 1);
+        return open;
     }
 
     @Override
