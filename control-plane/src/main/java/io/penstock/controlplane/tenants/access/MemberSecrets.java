@@ -61,6 +61,13 @@ public class MemberSecrets {
             group by t.id, o.id
             """;
 
+    private static final String INVITED = """
+            select i.id from audit_event e
+              join periods p on p.resource = '/v1/tokens/' || e.token_id and p.times @> e.time
+              join invitation i on e.resource = '/v1/invitations/' || i.id
+            where e.org_id = ?1 and e.action = 'invitation.created' and e.result = 'success' and i.state = 'pending'
+            """;
+
     private final Sql sql;
     private final Clock clock;
 
@@ -108,6 +115,16 @@ public class MemberSecrets {
             throw ProblemException.notFound();
         }
         return working(scope, userId);
+    }
+
+    /** The ids of the pending invitations that a service account's token made while the person had it. */
+    List<String> invitationsByTokens(Scope scope, String userId) {
+        boolean any = sql.exists(
+                "select 1 from invitation where org_id = ?1 and state = 'pending' and starts_with(inviter_id, 'sa_') limit 1",
+                scope.orgId());
+        return any && !userId.startsWith("sa_")
+                ? sql.list(SHOWN + INVITED, Sql.TEXT, scope.orgId(), userId)
+                : List.of();
     }
 
     List<MemberSecret> working(Scope scope, String userId) {

@@ -122,7 +122,11 @@ public class OwnSecretsResource {
                 person,
                 now));
         for (InvitationEntity open : invitations.list(
-                "orgId = ?1 and inviterId = ?2 and state = 'pending' and expiresAt > ?3", org, person, now)) {
+                "orgId = ?1 and (inviterId = ?2 or id in ?4) and state = 'pending' and expiresAt > ?3",
+                org,
+                person,
+                now,
+                shown.invitationsByTokens(scope, person))) {
             found.add(new OwnSecret(open.id, "invitation", open.email, org, open.role, open.lastSentAt, null));
         }
         return found;

@@ -21,24 +21,30 @@ class StaleInvitations {
             """;
 
     private final InvitationRepository invitations;
+    private final MemberSecrets secrets;
     private final Sql sql;
     private final Audit audit;
 
-    StaleInvitations(InvitationRepository invitations, Sql sql, Audit audit) {
+    StaleInvitations(InvitationRepository invitations, MemberSecrets secrets, Sql sql, Audit audit) {
         this.invitations = invitations;
+        this.secrets = secrets;
         this.sql = sql;
         this.audit = audit;
     }
 
-    /** Revokes all that the principal received, and those sent that the rights {@code left} could not send. */
+    /**
+     * Revokes all that the principal received, and those sent that the rights {@code left} could not send. A person may have sent one
+     * with a service account's token.
+     */
     void revoke(Scope scope, String principalId, Rights left) {
         List<String> received = sql.list(RECEIVED, Sql.TEXT, scope.orgId(), principalId);
         List<InvitationEntity> open = invitations
                 .find(
-                        "orgId = ?1 and state = 'pending' and (inviterId = ?2 or id in ?3) order by id",
+                        "orgId = ?1 and state = 'pending' and (inviterId = ?2 or id in ?3 or id in ?4) order by id",
                         scope.orgId(),
                         principalId,
-                        received)
+                        received,
+                        secrets.invitationsByTokens(scope, principalId))
                 .withLock(LockModeType.PESSIMISTIC_WRITE)
                 .list();
         for (InvitationEntity row : open) {

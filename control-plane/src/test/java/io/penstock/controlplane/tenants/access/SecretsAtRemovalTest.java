@@ -138,6 +138,31 @@ class SecretsAtRemovalTest extends ApiTest {
         assertThat(names(member())).containsExactlyInAnyOrder("file", "word", "deploy", "during");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void endsTheInvitationsThatThePersonsTokensSent(Removal removal) {
+        String tokens = robotsTokens();
+        Answer first = post(person, tokens, Map.of("name", "first", "scopes", List.of("*")));
+        Answer second = post(holder(first), tokens, Map.of("name", "second", "scopes", List.of("*")));
+        Answer owners = post(owner, tokens, Map.of("name", "owners", "scopes", List.of("*")));
+        String hidden = invite(holder(second));
+        String unrelated = invite(holder(owners));
+        owner.delete("/v1/tokens/" + second.text("token.id"));
+        assertThat(person.get("/v1/me/secrets").body().path("data").findValuesAsText("id"))
+                .contains(hidden)
+                .doesNotContain(unrelated);
+
+        assertThat(remove(removal, "keep").status()).isIn(200, 204);
+
+        assertThat(owner.get("/v1/invitations/" + hidden).text("state")).isEqualTo("revoked");
+        assertThat(owner.get("/v1/invitations/" + unrelated).text("state")).isEqualTo("pending");
+    }
+
+    private String invite(ApiClient who) {
+        return post(who, org + "/invitations", Map.of("email", UUID.randomUUID() + "@example.com", "role", "viewer"))
+                .text("id");
+    }
+
     /** The path that makes tokens of a new service account, which is an admin. */
     private String robotsTokens() {
         String robot =
