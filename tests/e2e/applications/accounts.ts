@@ -21,6 +21,27 @@ export async function freeAccount(browser: Browser): Promise<Account & { tenant:
   return { login, nodes: nodeUrls(), tenant, close: () => tenant.context.close() };
 }
 
+/** The same with a credential from presets, whose reply subjects get aliases. They allow all that the applications do. */
+export async function presetAccount(browser: Browser): Promise<Account> {
+  const account = await freeAccount(browser);
+  const { tenant } = account;
+  const presets = [
+    { kind: 'publish', subjects: ['>', '$JS.>', '$KV.>', '$O.>'] },
+    { kind: 'subscribe', subjects: ['>'] },
+  ];
+  const path = `/accounts/${tenant.account}`;
+  const group = await tenant.call<{ id: string }>('POST', `${path}/signing-key-groups`, {
+    name: 'presets',
+    template: { presets },
+  });
+  const { creds } = await tenant.call<{ creds: string }>('POST', `${path}/credentials`, {
+    name: 'presets',
+    signing_key_group_id: group.id,
+  });
+  writeFileSync(account.login.NATS_CREDS, creds);
+  return account;
+}
+
 /** Starts one nats-server with an account and its credentials file. */
 export async function referenceAccount(): Promise<Account> {
   const [operator, system, account] = [new Key('Operator'), new Key('Account'), new Key('Account')];

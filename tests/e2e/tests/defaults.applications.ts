@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { jetstreamManager } from '@nats-io/jetstream';
 import { connect, credsAuthenticator } from '@nats-io/transport-node';
 import { expect, test } from '@playwright/test';
-import { type Account, freeAccount, referenceAccount } from '../applications/accounts.ts';
+import { type Account, freeAccount, presetAccount, referenceAccount } from '../applications/accounts.ts';
 import { cli, go, java, javascript, type Program, python } from '../applications/programs.ts';
 
 /** Declares its streams and buckets, stores a, b and c, and prints a line for each of its `ways` to read them. */
@@ -45,7 +45,9 @@ async function expectFinished({ login, nodes }: Account): Promise<void> {
   }
 }
 
-for (const [place, open] of Object.entries({ 'nats-server': referenceAccount, 'a new account': freeAccount })) {
+const PLACES = { 'nats-server': referenceAccount, 'a new account': freeAccount, 'a group of presets': presetAccount };
+
+for (const [place, open] of Object.entries(PLACES)) {
   test.describe(`on ${place}`, () => {
     let account: Account;
     test.beforeEach(async ({ browser }) => (account = await open(browser)));
