@@ -22,9 +22,6 @@ public enum Authority {
     /** Any user may ask for an answer here. Clients do so by default, even those that cannot subscribe. */
     public static final String SHARED_INBOX_PREFIX = "_INBOX.";
 
-    /** Begins the reply subjects that a node has tied to a preset's user. */
-    public static final String ALIAS_PREFIX = "_INBOX._user_";
-
     /** Whether the streams of a managed account store such a message. */
     public boolean isStored() {
         return this == DATA || this == COMMAND;

@@ -1,6 +1,7 @@
 package io.penstock.broker.permission;
 
 import io.penstock.broker.Management;
+import io.penstock.broker.internal.AliasSubjects;
 import io.penstock.broker.internal.Authority;
 import java.util.List;
 
@@ -8,7 +9,7 @@ import java.util.List;
 final class Inboxes {
     /** The service's own clients have their inboxes below these well-known tokens, and users their aliases. */
     private static final List<String> OF_THE_SERVICE =
-            List.of("_INBOX._connector.", Management.INBOX_PREFIX, Authority.ALIAS_PREFIX);
+            List.of("_INBOX._connector.", Management.INBOX_PREFIX, AliasSubjects.START);
 
     private Inboxes() {}
 

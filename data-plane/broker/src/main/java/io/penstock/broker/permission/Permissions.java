@@ -3,6 +3,7 @@ package io.penstock.broker.permission;
 import static io.penstock.broker.permission.Inboxes.isInbox;
 import static io.penstock.broker.permission.Inboxes.startsWithWildcard;
 
+import io.penstock.broker.internal.AliasSubjects;
 import io.penstock.broker.internal.OwnConsumers;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.claims.PresetMarks;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
  *
  * <p>For an MQTT device, an allow entry that begins with a wildcard covers no inboxes; see {@link #forDevice}. With
  * {@link PresetMarks#OWN_INBOXES}, such an entry and {@code _INBOX.>} cover only an inbox that the subscription names.
+ * The publish lists and the denials of subscriptions judge an {@linkplain AliasSubjects alias} as the inbox that it stands for.
  */
 public final class Permissions {
     /** No restriction at all. */
@@ -197,8 +199,9 @@ public final class Permissions {
         return publishRights.allowsAll();
     }
 
-    /** Whether the lists let {@code subject} be published; tracked replies are the connection's business. */
-    public boolean canPublish(String subject) {
+    /** Whether the lists let the subject be published; tracked replies are the connection's business. */
+    public boolean canPublish(String routed) {
+        String subject = AliasSubjects.plain(routed);
         if (device
                 && isInbox(subject)
                 && publish.allow().stream()
@@ -268,7 +271,8 @@ public final class Permissions {
         });
     }
 
-    private BitSet denialsCovering(String subject) {
+    private BitSet denialsCovering(String routed) {
+        String subject = AliasSubjects.plain(routed);
         return denials(entry -> Subjects.isSubset(subject, entry.subject()));
     }
 
@@ -314,7 +318,8 @@ public final class Permissions {
     }
 
     /** Subscriptions share the deny list, so a long one does not make each of them larger. */
-    private DenyFilter listedDenials(String pattern, String queue) {
+    private DenyFilter listedDenials(String subscribed, String queue) {
+        String pattern = AliasSubjects.plain(subscribed);
         for (int i = 0; i < subscribeDeny.size(); i++) {
             PatternEntry entry = subscribeDeny.get(i);
             if (entry.concerns(queue) && Subjects.overlap(entry.subject(), pattern)) {
@@ -330,7 +335,8 @@ public final class Permissions {
                 (subject, answers) -> answers.of(denialsOfSubject, subject).intersects(ofQueue));
     }
 
-    private BitSet denialsMatching(String subject) {
+    private BitSet denialsMatching(String routed) {
+        String subject = AliasSubjects.plain(routed);
         return denials(entry -> Subjects.matches(entry.subject(), subject));
     }
 
@@ -346,7 +352,8 @@ public final class Permissions {
         return found;
     }
 
-    private boolean withholds(String subject) {
+    private boolean withholds(String routed) {
+        String subject = AliasSubjects.plain(routed);
         for (int i = 0; i < subscribeDeny.size(); i++) {
             PatternEntry entry = subscribeDeny.get(i);
             if (entry.queue() == null && Subjects.matches(entry.subject(), subject)) {
@@ -398,7 +405,8 @@ public final class Permissions {
         return queueNamed ? queueMatches : plain;
     }
 
-    private boolean isDenied(String pattern, String queue) {
+    private boolean isDenied(String subscribed, String queue) {
+        String pattern = AliasSubjects.plain(subscribed);
         for (PatternEntry entry : subscribeDeny) {
             if (entry.concerns(queue) && Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())) {
                 return true;

@@ -49,7 +49,7 @@ final class HeldDelivery {
 
     /** An importer, an observer or a subscriber outside the deliver group is no worker: its close must not return a job. */
     boolean isWorker(SubscriptionEntry sub, SubscriptionTarget.Client target) {
-        return !sub.isShadow()
+        return !sub.isImport()
                 && !target.management()
                 && !observes(sub.pattern())
                 && (mark.group() == 0 || mark.group() == HoldMark.groupOf(sub.queue()));

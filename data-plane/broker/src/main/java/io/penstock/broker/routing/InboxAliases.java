@@ -1,36 +1,31 @@
 package io.penstock.broker.routing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
+import io.penstock.broker.internal.AliasSubjects;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.transport.Slice;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 
 /**
- * Ties the answers that one connection of a preset's user gets to that user's requests. The node puts a token for the user into each
+ * Ties the answers that one connection of a preset's user gets to that user's requests. The node puts a hash of the user into each
  * reply subject, and subscribes to the inbox under that alias too. Users who name the same inbox therefore have different aliases,
  * and no two servers need agree on an owner. On the connection's loop.
  */
 public final class InboxAliases {
     private static final byte[] SHARED = Authority.SHARED_INBOX_PREFIX.getBytes(ISO_8859_1);
-
-    /** Users may choose their keys, so the hash is long enough that none can find another's. */
-    private static final int HASH_BYTES = 10;
-
-    /** The length of an alias before the inbox's own tokens. */
-    private static final int PREFIX_BYTES = Authority.ALIAS_PREFIX.length() + 2 * HASH_BYTES + 1;
+    private static final byte[] PULL = Connection.PULL_PREFIX.getBytes(ISO_8859_1);
 
     /** A longer inbox gets no alias, which might not fit into a leaf link's line. */
     private static final int MAX_INBOX_BYTES = 512;
+
+    /** Bounds the look-ups for one reply subject. */
+    private static final int MAX_INBOX_TOKENS = 8;
 
     private final Connection connection;
     private final String domain;
@@ -43,7 +38,7 @@ public final class InboxAliases {
     private Permissions permissions;
     private InboxGuard guard;
 
-    /** The inbox of the last request, if it has an alias. */
+    /** The inbox of the last request that got an alias, or null. */
     private byte[] last;
 
     /** Holds the reply subject of the message that is being routed, after {@link #prefix}. */
@@ -73,7 +68,7 @@ public final class InboxAliases {
         }
         if (inboxes.isEmpty() && identity != connection.identity()) {
             identity = connection.identity();
-            prefix = prefixOf(identity);
+            prefix = AliasSubjects.prefix(identity.issuerKey(), identity.user());
             buffer = prefix.getBytes(ISO_8859_1);
         }
         sub.hasAlias = true;
@@ -98,53 +93,58 @@ public final class InboxAliases {
 
     /**
      * Replaces a reply subject in one of the connection's inboxes with its alias. Any other stays, because a service may pass on its
-     * caller's. So does that of a pull, which nodes follow by the name that the client knows.
+     * caller's. So does that of a pull from the cluster's own API, which nodes follow by the name that the client knows.
      */
     public void aliasReply(Envelope message) {
         Slice reply = message.replySlice();
-        if (inboxes.isEmpty() || !reply.startsWith(SHARED) || !isOwn(reply) || AuthorityRules.isPull(message)) {
+        if (inboxes.isEmpty() || !reply.startsWith(SHARED) || !isOwn(reply) || isFollowed(message)) {
             return;
         }
         int rest = reply.length() - SHARED.length;
-        if (buffer.length < PREFIX_BYTES + rest) {
-            buffer = Arrays.copyOf(buffer, PREFIX_BYTES + rest);
+        if (buffer.length < AliasSubjects.PREFIX_LENGTH + rest) {
+            buffer = Arrays.copyOf(buffer, AliasSubjects.PREFIX_LENGTH + rest);
         }
-        System.arraycopy(reply.bytes(), reply.offset() + SHARED.length, buffer, PREFIX_BYTES, rest);
-        reply.set(buffer, 0, PREFIX_BYTES + rest);
+        System.arraycopy(reply.bytes(), reply.offset() + SHARED.length, buffer, AliasSubjects.PREFIX_LENGTH, rest);
+        reply.set(buffer, 0, AliasSubjects.PREFIX_LENGTH + rest);
         message.content().dropTail();
+    }
+
+    private static boolean isFollowed(Envelope message) {
+        Slice subject = message.subjectSlice();
+        return subject.startsWith(PULL) || (AuthorityRules.isAck(subject) && AuthorityRules.isPull(message));
     }
 
     private boolean isOwn(Slice reply) {
         if (last != null && reply.startsWith(last) && (reply.length() == last.length || reply.at(last.length) == '.')) {
             return true;
         }
-        String inbox = inboxOf(reply.text());
-        last = inboxes.containsKey(inbox) ? inbox.getBytes(ISO_8859_1) : null;
-        return last != null;
+        for (String inbox = inboxOf(reply.text());
+                inbox.length() > SHARED.length;
+                inbox = inbox.substring(0, inbox.lastIndexOf('.'))) {
+            if (inboxes.containsKey(inbox)) {
+                last = inbox.getBytes(ISO_8859_1);
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A reply subject as the client knows it. */
     public String withoutAlias(String reply) {
-        return prefix != null && reply.startsWith(prefix) ? inboxBehind(reply) : reply;
+        return prefix != null && reply.startsWith(prefix) ? AliasSubjects.plain(reply) : reply;
     }
 
-    static String inboxBehind(String alias) {
-        return Authority.SHARED_INBOX_PREFIX + alias.substring(PREFIX_BYTES);
-    }
-
-    private static String inboxOf(String subject) {
-        int end = subject.indexOf('.', SHARED.length);
-        return end < 0 ? subject : subject.substring(0, end);
-    }
-
-    /** A key that a tenant holds can sign another user's key, so the issuer counts too. */
-    private static String prefixOf(Identity user) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256").digest((user.issuerKey() + " " + user.user()).getBytes(UTF_8));
-            return Authority.ALIAS_PREFIX + HexFormat.of().formatHex(hash, 0, HASH_BYTES) + ".";
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e);
+    /** The tokens before the first wildcard. The first token is not enough, since clients may share a prefix such as {@code _INBOX.shop}. */
+    private static String inboxOf(String pattern) {
+        int end = SHARED.length - 1;
+        for (int tokens = 0; tokens < MAX_INBOX_TOKENS && end < pattern.length(); tokens++) {
+            int dot = pattern.indexOf('.', end + 1);
+            int next = dot < 0 ? pattern.length() : dot;
+            if (next == end + 2 && (pattern.charAt(end + 1) == '*' || pattern.charAt(end + 1) == '>')) {
+                break;
+            }
+            end = next;
         }
+        return pattern.substring(0, end);
     }
 }

@@ -4,6 +4,7 @@ import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
+import io.penstock.broker.internal.AliasSubjects;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.pull.InboxPulls;
 import java.lang.invoke.MethodHandles;
@@ -15,7 +16,7 @@ import java.lang.invoke.VarHandle;
  */
 public final class SubscriptionEntry implements Subscription {
     /** The rewrite of a shadow that stands in its original's own account; see {@link InboxAliases}. */
-    static final SubjectRewrite FROM_ALIAS = InboxAliases::inboxBehind;
+    static final SubjectRewrite FROM_ALIAS = AliasSubjects::plain;
 
     private static final VarHandle REMOTE;
     private static final VarHandle REMOVED;

@@ -123,7 +123,7 @@ class PermissionsWireTest {
 
             assertThat(client.exchange("PUB _INBOX.t.1 0\r\n\r\n")).isEmpty();
             String alias = client.exchange("PUB ask _INBOX.t.1 0\r\n\r\n").split(" ")[3];
-            assertThat(alias).startsWith("_INBOX._user_").endsWith(".t.1");
+            assertThat(alias).startsWith("_INBOX._user_").endsWith("_t.1");
             assertThat(client.exchange("PUB " + alias + " 0\r\n\r\n")).isEqualTo("MSG _INBOX.t.1 1 0\r\n\r\n");
             assertThat(connection.account().hasInterest(alias)).isFalse();
         }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.stream;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.broker.internal.AliasSubjects;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -50,7 +51,8 @@ record FastBatchPart(String id, int flow, boolean gapsAllowed, long sequence, Op
         String original = headersLength > 0 && reply.startsWith(IMPORTED_REPLY)
                 ? beforeImport(reply, Arrays.copyOfRange(bytes, headersOffset, headersOffset + headersLength))
                 : reply;
-        return original.endsWith(SUFFIX) ? parse(original) : null;
+        // Libraries use their inbox's random token as the id.
+        return original.endsWith(SUFFIX) ? parse(AliasSubjects.plain(original)) : null;
     }
 
     private static String beforeImport(String reply, byte[] headers) {

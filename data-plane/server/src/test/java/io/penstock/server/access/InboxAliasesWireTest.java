@@ -39,14 +39,25 @@ class InboxAliasesWireTest {
     void start(@TempDir Path directory) throws Exception {
         tenant = new TestingLinkedTenant(directory);
         tenant.start(List.of("nothing"));
-        tenant.addUser("other", List.of("echo", "forward", "nobody", "$JS.ACK.S.others.>"), INBOXES);
+        tenant.addUser(
+                "other",
+                List.of("echo", "forward", "counter", "namer", "nobody", "late", "fast", "$JS.ACK.S.others.>"),
+                INBOXES);
         tenant.addUser("reader", List.of("echo", "s", API + "CONSUMER.CREATE.S.>"), INBOXES);
         tenant.addUser(
                 "forwarder",
                 List.of("echo", "_INBOX.>"),
                 List.of("forward", "_INBOX.shop", "_INBOX.>", PresetMarks.OWN_INBOXES));
+        tenant.addUser("counter", List.of("_INBOX.*", "_INBOX.*.*"), List.of("counter"));
+        tenant.addUser("namer", List.of("_INBOX.app.>"), List.of("namer"));
+        tenant.addUser("puller", List.of("echo", "$JS.region-east.API.CONSUMER.MSG.NEXT.S.*"), INBOXES);
+        tenant.addUser(
+                "relay",
+                List.of("echo", "_INBOX.>"),
+                List.of("relay", PresetMarks.SHARED_INBOX, PresetMarks.OWN_INBOXES));
         tenant.startEdge("edge-other", 2, "other");
         tenant.startEdge("edge-reader", 3, "reader");
+        tenant.startEdge("edge-puller", 4, "puller");
         backend = tenant.connect("e0", "a");
         Connection service = backend.nats();
         service.createDispatcher(request -> service.publish(request.getReplyTo(), request.getData()))
@@ -110,7 +121,7 @@ class InboxAliasesWireTest {
         echo(reader, own, inbox, "first");
         String alias = requests.nextMessage(PATIENCE).getReplyTo();
         requests.unsubscribe();
-        assertThat(alias).matches("_INBOX\\._user_[0-9a-f]{20}\\.t\\d+");
+        assertThat(alias).matches("_INBOX\\._user_[0-9a-f]{20}_t\\d+");
 
         Connection other = user(node, "other");
         Subscription seen = other.subscribe(alias);
@@ -169,6 +180,84 @@ class InboxAliasesWireTest {
 
         assertThat(text(user("e1", caller).request("forward", "x".getBytes(UTF_8), PATIENCE)))
                 .isEqualTo("x");
+        service.close();
+    }
+
+    @Test
+    void aServicePassesOnAnInboxBelowItsOwnPrefix() throws Exception {
+        Connection service = user("e1", "relay");
+        Subscription services = service.subscribe("_INBOX.app.service.*");
+        assertThat(echo(service, services, "_INBOX.app.service.1", "own")).isEqualTo("own");
+        service.createDispatcher(request -> service.publish("echo", request.getReplyTo(), request.getData()))
+                .subscribe("relay");
+        service.flush(PATIENCE);
+
+        Connection caller = user("e1", "a");
+        Subscription callers = caller.subscribe("_INBOX.app.caller.*");
+        caller.publish("relay", "_INBOX.app.caller.1", "x".getBytes(UTF_8));
+        assertThat(text(callers.nextMessage(PATIENCE))).isEqualTo("x");
+        service.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"counter, _INBOX.old", "counter, _INBOX.new.1", "namer, _INBOX.app.abc.1"})
+    void aResponderAnswersWhereItsListAllowsThePlainInbox(String name, String inbox) throws Exception {
+        Connection service = tenant.connect("e1", name).nats();
+        service.createDispatcher(request -> service.publish(request.getReplyTo(), request.getData()))
+                .subscribe(name);
+        service.flush(PATIENCE);
+
+        Connection caller = user("e1", "other");
+        Subscription own = caller.subscribe(inbox);
+        caller.publish(name, inbox, "x".getBytes(UTF_8));
+        assertThat(text(own.nextMessage(PATIENCE))).isEqualTo("x");
+        caller.close();
+        service.close();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"e0", "e1", "w", "edge-puller"})
+    void aPullThroughAnotherApiPrefixNeedsNoRightToAcknowledge(String node) throws Exception {
+        Connection puller = user(node, "puller");
+        String inbox = nextInbox();
+        backend.consumer("S", "p" + inboxes, "'ack_policy':'none'");
+        Subscription own = puller.subscribe(inbox);
+        assertThat(echo(puller, own, inbox, "ready")).isEqualTo("ready");
+
+        puller.publish("$JS.region-east.API.CONSUMER.MSG.NEXT.S.p" + inboxes, inbox, "1".getBytes(UTF_8));
+        assertThat(own.nextMessage(PATIENCE).getSubject()).isEqualTo("s");
+        puller.close();
+    }
+
+    @Test
+    void aFastBatchKeepsTheIdThatItsInboxGivesIt() throws Exception {
+        backend.stream("FAST", "'subjects':['fast'],'allow_batched':true,'placement':{'tags':['e0']}");
+        Connection publisher = user("e0", "other");
+        Subscription acks = publisher.subscribe("_INBOX.batch.>");
+        publisher.publish("fast", "_INBOX.batch.10.fail.1.2.$FI", new byte[0]);
+
+        assertThat(text(acks.nextMessage(PATIENCE))).contains("\"batch\":\"batch\"");
+        publisher.close();
+    }
+
+    @Test
+    void anOpenRequestIsAnsweredAfterAReconnectToAnotherNode() throws Exception {
+        Connection service = user("e0", "a");
+        Subscription requests = service.subscribe("late");
+        service.flush(PATIENCE);
+        String inbox = nextInbox();
+        Connection before = user("e0", "other");
+        before.subscribe(inbox + ".*");
+        before.publish("late", inbox + ".1", new byte[0]);
+        Message request = requests.nextMessage(PATIENCE);
+        before.close();
+
+        Connection after = user("e1", "other");
+        Subscription answers = after.subscribe(inbox + ".*");
+        assertThat(echo(after, answers, inbox + ".2", "ready")).isEqualTo("ready");
+        service.publish(request.getReplyTo(), "late".getBytes(UTF_8));
+        assertThat(answers.nextMessage(PATIENCE).getSubject()).isEqualTo(inbox + ".1");
+        after.close();
         service.close();
     }
 
