@@ -8,11 +8,18 @@ final class TestingCopy implements Snapshots.Fetcher {
     private final TestingCluster cluster;
     private final String target;
     private final TestingReplica source;
+    private final boolean committedWithoutTarget;
 
-    TestingCopy(TestingCluster cluster, String target, TestingReplica source) {
+    TestingCopy(TestingCluster cluster, String target, TestingReplica source, boolean committedWithoutTarget) {
         this.cluster = cluster;
         this.target = target;
         this.source = source;
+        this.committedWithoutTarget = committedWithoutTarget;
+    }
+
+    @Override
+    public boolean committedWithoutTarget() {
+        return committedWithoutTarget;
     }
 
     @Override

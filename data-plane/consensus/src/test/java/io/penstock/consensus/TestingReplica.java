@@ -618,7 +618,7 @@ final class TestingReplica implements RaftGroup {
         }
         Snapshots.Staged staged;
         try {
-            staged = snapshots.fetch(new TestingCopy(cluster, node.name, from));
+            staged = snapshots.fetch(new TestingCopy(cluster, node.name, from, index > stored.last()));
             cluster.boundary(node, "behind the copy of " + group);
         } catch (IOException e) {
             return;

@@ -247,6 +247,11 @@ public final class TestingSimCluster {
             }
 
             @Override
+            public void reportGivenUp() {
+                stores.transfer().reportGivenUp();
+            }
+
+            @Override
             public CompletionStage<byte[]> read(String file, long offset) {
                 throw new UnsupportedOperationException("copies are taken directly");
             }

@@ -42,4 +42,7 @@ public interface Copies {
 
     /** Deletes what interrupted snapshots and repairs have left. */
     void discardUnfinished() throws IOException;
+
+    /** Reports the messages that made room for an interrupted snapshot as damaged. */
+    void reportGivenUp();
 }

@@ -252,6 +252,11 @@ public final class GroupCopies implements Copies {
     }
 
     @Override
+    public void reportGivenUp() {
+        transfer.reportGivenUp();
+    }
+
+    @Override
     public CompletionStage<byte[]> read(String file, long offset) {
         return CompletableFuture.supplyAsync(() -> readPiece(file, offset), background);
     }

@@ -97,7 +97,7 @@ public final class GroupSnapshots implements Snapshots {
 
                     @Override
                     public Executor loop() {
-                        return group.loop();
+                        return group.loop().inLoop() ? Runnable::run : group.loop();
                     }
 
                     @Override

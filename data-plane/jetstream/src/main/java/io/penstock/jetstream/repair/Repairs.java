@@ -186,6 +186,9 @@ public final class Repairs {
 
     /** This node is about to lead: a stream that rests only for its copy serves, since there may be no better one. */
     public void beforeLeading() {
+        if (copies != null) {
+            copies.reportGivenUp();
+        }
         wanted.keySet().forEach(this::stopIfDiverged);
         if (!life.is(State.IDLE) && resume(fetching) && life.is(State.FETCHING)) {
             life.transitionTo(State.OVERTAKEN);
@@ -289,9 +292,13 @@ public final class Repairs {
         wanted.putLast(id, need);
     }
 
-    /** Frees the disk space of interrupted copies once none can be needed. */
+    /** Asks for the messages that interrupted copies have cost, and frees their disk space once none can be needed. */
     public void discardUnfinished() {
-        if (copies == null || !wanted.isEmpty() || !life.is(State.IDLE) || !group.current()) {
+        if (copies == null || !group.current()) {
+            return;
+        }
+        copies.reportGivenUp();
+        if (!wanted.isEmpty() || !life.is(State.IDLE)) {
             return;
         }
         try {

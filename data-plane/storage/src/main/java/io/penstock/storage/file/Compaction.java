@@ -78,7 +78,8 @@ final class Compaction {
                     && file.indexed
                     && !store.archived.covers(file)
                     && (isSparse(file) || small)
-                    && !store.obsolete.isGivenUp(file.path);
+                    && !store.obsolete.isGivenUp(file.path)
+                    && store.context.disk.exists(file.path);
             boolean fits = candidate && run.takes(file, bytesLeft);
             if (fits && !run.indexTakes(file)) {
                 if (run.isWorthIt()) {

@@ -7,7 +7,10 @@ import io.penstock.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -62,11 +65,19 @@ public final class LocalSegments {
         }
     }
 
-    /** Ends all writes to these files, so that {@link #delete} may follow. */
-    public void giveUp(Set<Path> files) {
+    /**
+     * Ends all writes to these segments, and returns the files for {@link #delete}. A segment stays if it has taken a
+     * message or an erasure since it was listed.
+     */
+    public Set<Path> giveUp(List<Segment> unwanted) {
+        Map<Path, Segment> listed = new HashMap<>();
+        unwanted.forEach(segment -> listed.put(segment.file, segment));
+        Set<Path> files = new HashSet<>();
         for (Block each : store.deleted ? List.<Block>of() : List.copyOf(store.blocks)) {
             FileBlock block = (FileBlock) each;
-            if (files.contains(block.path)) {
+            Segment segment = listed.get(block.path);
+            if (segment != null && segment.last == block.last && mayGiveUp(block)) {
+                files.add(block.path);
                 store.obsolete.giveUp(block.path);
                 block.flushed = block.length;
                 block.tail = null;
@@ -77,6 +88,13 @@ public final class LocalSegments {
                 }
             }
         }
+        for (Segment dropped : store.obsolete.droppedSegments()) {
+            Segment segment = listed.get(dropped.file);
+            if (segment != null && segment.last == dropped.last) {
+                files.add(dropped.file);
+            }
+        }
+        return files;
     }
 
     /** Not on the loop. Does nothing once the store is closed, since another one may then have a file of this name. */
@@ -87,6 +105,8 @@ public final class LocalSegments {
                 // An open handle or a staged link would keep the blocks of a file that is only deleted.
                 try (DiskFile file = disk.open(path)) {
                     disk.delete(path);
+                    // A loss of power must not bring back an empty file, which a compaction would copy as zeros.
+                    disk.forceDirectory(store.directory);
                     file.truncate(0);
                 }
             }

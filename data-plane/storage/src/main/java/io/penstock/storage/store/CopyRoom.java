@@ -10,9 +10,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -20,7 +18,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,17 +25,20 @@ import java.util.stream.Stream;
  * It writes nothing, so it works on a disk with no free byte. For one thread, not the loop.
  *
  * <p>A segment whose messages the source has all deleted or archived goes at once. A sparse one, which the source has
- * compacted, still has live messages that the copy must fetch again. It goes only if the caller allows that and the copy
- * then fits.
+ * compacted, still has live messages that the copy must fetch again. It goes only if the caller allows that, the source
+ * has verified its own segments, and the copy then fits.
  */
 final class CopyRoom {
     private static final long LOOP_SECONDS = 10;
+
+    /** A stream's segments that take less room at the source. */
+    private record Sparse(FileStreamStore store, RemoteStream remote, List<Segment> segments) {}
 
     private final StoreContext context;
     private final StoreTransfer.Source source;
     private final CheckpointClient client;
     private final Set<Path> thinned;
-    private final Map<FileStreamStore, List<Segment>> sparse = new HashMap<>();
+    private final List<Sparse> sparse = new ArrayList<>();
 
     /** By how much the copy will fill the disk if the sparse segments go. */
     private long growth;
@@ -117,26 +117,44 @@ final class CopyRoom {
         }
         long hollowEnd = remote.hollowEnd();
         List<Segment> deleted = new ArrayList<>();
+        List<Segment> compacted = new ArrayList<>();
         for (Segment segment : all(own)) {
             long there = segment.last() <= hollowEnd ? 0 : remote.fileBytes(segment.base(), segment.last());
             if (there == 0) {
                 deleted.add(segment);
             } else if (isSparse(segment.bytes(), there)) {
-                sparse.computeIfAbsent(store, _ -> new ArrayList<>()).add(segment);
-                growth += there - (context.disk.exists(segment.file()) ? segment.bytes() : 0);
+                growth += there;
+                if (context.disk.exists(segment.file())) {
+                    compacted.add(segment);
+                    growth -= segment.bytes();
+                }
             }
         }
         free(store, deleted);
+        if (!compacted.isEmpty()) {
+            sparse.add(new Sparse(store, remote, compacted));
+        }
         growth += remote.fileBytes(own.lastSequence() + 1, last);
     }
 
     /** Frees the sparse segments of all streams if the copy then fits. Other replicas must hold their messages. */
     void freeSparse(Path root) throws IOException {
         if (growth <= StagedStream.room(context, root)) {
-            for (var stream : sparse.entrySet()) {
-                free(stream.getKey(), stream.getValue());
+            for (Sparse stream : sparse) {
+                free(stream.store, soundAtSource(stream));
             }
         }
+    }
+
+    /** The others stay, because a copy takes from them what is damaged at the source. */
+    private static List<Segment> soundAtSource(Sparse stream) throws IOException {
+        List<Segment> sound = new ArrayList<>();
+        for (Segment segment : stream.segments) {
+            if (stream.remote.isSound(segment.base(), segment.last())) {
+                sound.add(segment);
+            }
+        }
+        return sound;
     }
 
     private static boolean isSparse(long bytesHere, long bytesThere) {
@@ -172,10 +190,9 @@ final class CopyRoom {
             return;
         }
         LocalSegments segments = new LocalSegments(store);
-        Set<Path> files = unwanted.stream().map(Segment::file).collect(Collectors.toSet());
-        onLoop(() -> {
-            segments.giveUp(files);
-            return thinned.add(store.directory);
+        Set<Path> files = onLoop(() -> {
+            thinned.add(store.directory);
+            return segments.giveUp(unwanted);
         });
         for (Path file : files) {
             segments.delete(file);

@@ -14,6 +14,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -28,6 +29,7 @@ final class RemoteStream {
     private final String name;
     private final Manifest manifest;
     private final NavigableMap<Long, Manifest.BlockEntry> byLast = new TreeMap<>();
+    private final Map<Long, Integer> verdicts = new HashMap<>();
     private SegmentLayout cached;
 
     /** The outline of the cached segment, if that is hollow. */
@@ -226,6 +228,26 @@ final class RemoteStream {
     /** Has the source verify a segment, so that it finds damage too. */
     int verdict(Manifest.BlockEntry block) throws IOException {
         return client.read(fileOf(block) + CheckpointServer.VERDICT)[0];
+    }
+
+    /** Whether the source can read all its messages between two sequences. It verifies each of its segments once. */
+    boolean isSound(long first, long last) throws IOException {
+        try {
+            for (Manifest.BlockEntry block : byLast.tailMap(first, true).values()) {
+                if (block.base() > last) {
+                    break;
+                }
+                if (!verdicts.containsKey(block.id())) {
+                    verdicts.put(block.id(), verdict(block));
+                }
+                if (verdicts.get(block.id()) != CheckpointServer.SOUND) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
     }
 
     /** Whether the source has a segment of the same number and the same bytes. */

@@ -429,10 +429,7 @@ public final class StoreTransfer {
         tell(repairDamage);
     }
 
-    /**
-     * Deletes what interrupted copies have left, and reports the messages that were given up for them as damaged. On the
-     * loop, while the replica is current and repairs nothing.
-     */
+    /** Deletes what interrupted copies have left. On the loop, while the replica is current and repairs nothing. */
     public void discardUnfinished() throws IOException {
         rounds.set(0);
         synchronized (fetching) {
@@ -445,6 +442,10 @@ public final class StoreTransfer {
                 }
             }
         }
+    }
+
+    /** Reports the messages that were given up for a copy as damaged. On the loop, once the replica goes on without that copy. */
+    public void reportGivenUp() {
         if (!thinned.isEmpty()) {
             List<FileStreamStore> stores = List.copyOf(directory.openStores().values());
             thinned.clear();

@@ -2,14 +2,18 @@ package io.penstock.storage.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StorageException;
+import io.penstock.storage.file.FileStreamStore;
+import io.penstock.storage.file.LocalSegments;
 import io.penstock.storage.store.IncrementalCopyTest.Replica;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -171,7 +175,7 @@ class CopyRoomTest {
         makeRoomOnly(target, source);
         assertThat(target.metrics.damagedCount()).isZero();
 
-        target.directory.transfer().discardUnfinished();
+        target.directory.transfer().reportGivenUp();
 
         assertThat(target.metrics.damagedCount()).isPositive();
         assertThat(target.store.isDamaged(7)).isTrue();
@@ -190,6 +194,74 @@ class CopyRoomTest {
         }
 
         assertThat(target.content()).isEqualTo(before);
+    }
+
+    @Test
+    void liveMessagesStayIfTheyAreDamagedAtTheSource() throws IOException {
+        Replica source = settled(scattered(settled(holding(1500), 1)), 3);
+        Replica target = filled(holding(1000).checkpoint(1));
+        List<String> before = target.content();
+        source.damage(".seg");
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThatThrownBy(() -> target.directory.transfer().fetch(new Snapshot(source, true), target.throttle))
+                    .isInstanceOf(IOException.class);
+        }
+
+        assertThat(target.content()).isEqualTo(before);
+    }
+
+    @Test
+    void aSegmentStaysIfTheLogAddsToItAfterItWasListed() throws IOException {
+        Replica target = holding(5).checkpoint(1);
+        LocalSegments segments = new LocalSegments((FileStreamStore) target.store);
+        List<LocalSegments.Segment> listed = segments.list().held();
+        List<String> content = target.append(1).content();
+
+        assertThat(listed).hasSize(1);
+        assertThat(segments.giveUp(listed)).isEmpty();
+        target.checkpoint(2).losePower(new Random(1));
+        assertThat(target.content()).isEqualTo(content);
+    }
+
+    @Test
+    void aCompressedSegmentStaysIfAMessageIsErasedAfterItWasListed() throws IOException {
+        Replica target = settled(new Replica(4096, true).append(100), 1);
+        LocalSegments segments = new LocalSegments((FileStreamStore) target.store);
+        LocalSegments.Segment first = segments.list().held().getFirst();
+
+        target.store.remove(1, true);
+
+        assertThat(segments.giveUp(List.of(first))).isEmpty();
+    }
+
+    /** The power fails at a request to the source, and the replica applies the deletions from the next leader's log. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aCrashDuringTheCopyLeavesNoSilentGapAndTheNextCopyEndsIt(long seed) throws IOException {
+        Random random = new Random(seed);
+        Replica source = settled(scattered(settled(holding(1500), 1)), 3);
+        Replica target = filled(holding(1000).checkpoint(1));
+        AtomicInteger left = new AtomicInteger(random.nextInt(80));
+        source.onRequest = (_, _) -> {
+            if (left.decrementAndGet() < 0) {
+                throw new IOException("the link is down");
+            }
+        };
+        var _ = catchThrowable(() -> target.directory.transfer().fetch(new Snapshot(source, true), target.throttle));
+        source.onRequest = (_, _) -> {};
+
+        target.losePower(random);
+        if (target.metrics.damagedCount() == 0) {
+            assertThat(LongStream.rangeClosed(1, 1000)).noneMatch(target.store::isDamaged);
+        }
+        if (target.store.checkpointIndex() == 1) {
+            scattered(target).checkpoint(2);
+        }
+
+        target.disk.capacity(10L << 20);
+        target.catchUp(source);
+        assertThat(target.content()).isEqualTo(source.content());
     }
 
     static LongStream seeds() {
