@@ -32,6 +32,9 @@ final class ForeignHeaders {
         byte[] headers = content.headers().toArray();
         String said = HeaderBlock.first(headers, NAME);
         if (said == null) {
+            if (HeaderBlock.mayHave(headers, NAME)) {
+                content.setHeaders(HeaderBlock.with(headers, NAME, null));
+            }
             return;
         }
         ObjectNode info;
@@ -49,7 +52,7 @@ final class ForeignHeaders {
 
     private static boolean mayHold(Slice headers) {
         for (int i = 0; i + LOWER_NAME.length < headers.length(); i++) {
-            if (headers.at(i) == '\n' && isNameAt(headers, i + 1)) {
+            if (isNameAt(headers, i + 1)) {
                 return true;
             }
         }

@@ -78,7 +78,7 @@ final class OriginHeader {
     }
 
     static byte[] removeFrom(byte[] headers) {
-        return HeaderBlock.first(headers, NAME) == null ? headers : HeaderBlock.with(headers, NAME, null);
+        return HeaderBlock.mayHave(headers, NAME) ? HeaderBlock.with(headers, NAME, null) : headers;
     }
 
     private static void put(ObjectNode info, String field, PublishRights rights) {

@@ -23,20 +23,26 @@ public final class HeaderBlock {
         return null;
     }
 
+    /** Whether a library may find the header in any spelling. {@link #with} removes all of them. */
+    public static boolean mayHave(byte[] block, String name) {
+        return mayReadAs(block, 0, block.length, name);
+    }
+
     /** The block with one header set, whatever it said under that name before; a null value removes the header. */
     public static byte[] with(byte[] block, String name, String value) {
         byte[] added = bytes(value == null ? "" : name + ": " + Subjects.fromUtf8(value) + "\r\n");
         ByteArrayOutputStream out = new ByteArrayOutputStream(VERSION.length + block.length + added.length + 4);
         int end = lineEnd(block, 0);
-        if (end == 0) {
+        boolean keepsVersion = end > 0 && !mayReadAs(block, 0, end, name);
+        if (!keepsVersion) {
             out.writeBytes(VERSION);
         }
         // A block may have 65,000 lines, so the lines that stay are copied in runs. A run starts with a line's end.
-        int runStart = 0;
+        int runStart = keepsVersion ? 0 : end;
         int runEnd = end;
         for (int at = end + END.length; at < block.length; at = end + END.length) {
             end = lineEnd(block, at);
-            if (end == at || isNamed(block, at, name)) {
+            if (end == at || mayReadAs(block, at, end, name)) {
                 out.write(block, runStart, runEnd - runStart);
                 runStart = end;
             }
@@ -49,12 +55,39 @@ public final class HeaderBlock {
         return out.toByteArray();
     }
 
-    // Case is not told apart: a responder might read a forged spelling of the name.
+    /** Whether a library may find the header between two positions. Some trim names, and some end a line at a lone CR or LF. */
+    private static boolean mayReadAs(byte[] block, int line, int end, String name) {
+        for (int at = line; at + name.length() < end; at++) {
+            at = skipBlanks(block, at, end);
+            if (at + name.length() < end && startsWith(block, at, name)) {
+                int colon = skipBlanks(block, at + name.length(), end);
+                if (colon < end && block[colon] == ':') {
+                    return true;
+                }
+            }
+            while (at < end && block[at] != '\r' && block[at] != '\n') {
+                at++;
+            }
+        }
+        return false;
+    }
+
+    /** Skips control characters too, and all bytes beyond ASCII, since Unicode has more blanks. */
+    private static int skipBlanks(byte[] block, int from, int end) {
+        int at = from;
+        while (at < end && block[at] <= ' ') {
+            at++;
+        }
+        return at;
+    }
+
     private static boolean isNamed(byte[] block, int line, String name) {
         int colon = line + name.length();
-        if (colon >= block.length || block[colon] != ':') {
-            return false;
-        }
+        return colon < block.length && block[colon] == ':' && startsWith(block, line, name);
+    }
+
+    // Case is not told apart: a responder might read a forged spelling of the name.
+    private static boolean startsWith(byte[] block, int line, String name) {
         for (int i = 0; i < name.length(); i++) {
             if (lower(block[line + i]) != lower(name.charAt(i))) {
                 return false;

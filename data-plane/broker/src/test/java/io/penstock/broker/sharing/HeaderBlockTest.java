@@ -36,6 +36,25 @@ class HeaderBlockTest {
     }
 
     @Test
+    void removesEverySpellingThatALibraryReads() {
+        for (String forged : new String[] {
+            "\r\nB: 2\nWho: forged",
+            "\r\nB: 2\rwho: forged",
+            "\nWho: forged",
+            "\r\n Who: forged",
+            "\r\nWHO\t : forged",
+            "\r\nWho\u00a0: forged"
+        }) {
+            byte[] block = bytes("NATS/1.0" + forged + "\r\nWhom: Who: a\nb\r\n\r\n");
+
+            assertThat(HeaderBlock.mayHave(block, "Who")).isTrue();
+            assertThat(HeaderBlock.mayHave(HeaderBlock.with(block, "Who", null), "Who")).isFalse();
+            assertThat(text(HeaderBlock.with(block, "Who", "true")))
+                    .isEqualTo("NATS/1.0\r\nWhom: Who: a\nb\r\nWho: true\r\n\r\n");
+        }
+    }
+
+    @Test
     void readsTheFirstValue() {
         assertThat(HeaderBlock.first(bytes("NATS/1.0\r\nA: 1\r\nA: 2\r\n\r\n"), "A"))
                 .isEqualTo("1");
