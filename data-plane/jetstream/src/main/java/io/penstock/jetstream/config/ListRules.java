@@ -1,5 +1,6 @@
 package io.penstock.jetstream.config;
 
+import io.penstock.jetstream.state.index.LayoutBound;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.WildcardLayout;
@@ -52,6 +53,11 @@ public enum ListRules {
     /** The bound on a configuration's JSON. */
     public long maxBytes() {
         return factor * JetStreamJson.MAX_REQUEST_BYTES;
+    }
+
+    /** A new count of the positions of wildcards that a stream's consumers have together. */
+    public LayoutBound layoutsOfConsumers() {
+        return new LayoutBound(factor * LayoutBound.MOST);
     }
 
     /** Whether a list has only entries of a stored one, each once and in any order. It then needs no checks. */

@@ -3,6 +3,7 @@ package io.penstock.jetstream.backup;
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Stored.json;
 import static io.penstock.jetstream.TestingServer.next;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,7 +13,9 @@ import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.storage.disk.TestingDisk;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Backups and restores from request to last answer, on a server with its own threads. */
 class BackupTest {
@@ -126,6 +131,51 @@ class BackupTest {
     private void assertNothingIsLeft() throws InterruptedException {
         assertThat(error(api("STREAM.INFO.S", ""))).isEqualTo(10059);
         assertThat(disk.files(".part")).isEmpty();
+    }
+
+    /** A backup whose five consumers have so many different positions of wildcards together. */
+    private byte[] madeUpBackup(int layouts) throws InterruptedException, IOException {
+        for (int c = 0; c < 5; c++) {
+            createConsumer("c" + c, ",'filter_subjects':['one','two']");
+        }
+        var in = new ArchiveReader(new ByteArrayInputStream(TestingArchives.uncompressed(backUp(""))), 1 << 20);
+        ByteArrayOutputStream madeUp = new ByteArrayOutputStream();
+        try (FrameOutput frames = new FrameOutput(madeUp)) {
+            ArchiveWriter out = new ArchiveWriter(frames);
+            int consumer = 0;
+            for (ArchiveEntry entry = in.next(); !entry.isEnd(); entry = in.next()) {
+                if (entry.name().startsWith(ArchiveEntry.CONSUMERS)) {
+                    String filters = IntStream.iterate(++consumer, n -> n <= layouts, n -> n + 5)
+                            .mapToObj(n -> "\"k" + n + Integer.toBinaryString(1024 + n)
+                                    .replace("0", ".a").replace("1", ".*") + "\"")
+                            .collect(Collectors.joining(","));
+                    byte[] body = new String(entry.body(), UTF_8).replace("\"one\",\"two\"", filters).getBytes(UTF_8);
+                    out.write(new ArchiveEntry(entry.name(), entry.timestampNanos(), 0, 0, body));
+                } else {
+                    out.write(entry);
+                }
+            }
+            out.write(ArchiveEntry.END);
+        }
+        return madeUp.toByteArray();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 512, false", "true, 513, true", "false, 513, false"})
+    void aTenantsBackupHasABoundOnTheWildcardsOfAllItsConsumers(boolean managed, int layouts, boolean refused)
+            throws InterruptedException, IOException {
+        byte[] backup = madeUpBackup(layouts);
+        server.accounts.accountEnabled("A", server.client, TestingSimNode.UNLIMITED.withPolicy(1, managed));
+        server.jetStream.sums();
+
+        JsonNode answer = restore(backup);
+
+        if (refused) {
+            assertThat(answer.at("/error/description").asText()).contains("consumers, maximum allowed is 512");
+            assertNothingIsLeft();
+        } else {
+            assertThat(answer.at("/state/consumer_count").asInt()).as("%s", answer).isEqualTo(5);
+        }
     }
 
     @Test

@@ -24,8 +24,7 @@ final class FilterAdmission {
                 .layouts()
                 .admit(stream.machine().consumerTable().byFilter().layouts(), filter.patterns());
         if (applied == null) {
-            throw JsError.CONSUMER_CREATE.raise("too many different positions of wildcards in the filters of the"
-                    + " stream's consumers, maximum allowed is " + LayoutBound.MOST);
+            throw JsError.CONSUMER_CREATE.raise(stream.ledConsumers().layouts().refusal());
         }
         return applied;
     }

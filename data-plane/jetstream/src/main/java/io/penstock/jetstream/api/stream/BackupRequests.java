@@ -40,7 +40,10 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.index.LayoutBound;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -155,12 +158,16 @@ public final class BackupRequests {
         ListRules lists = RequestBodies.restoreRules(call);
         AtomicInteger uncounted = new AtomicInteger();
         AtomicInteger ofReaders = new AtomicInteger();
+        LayoutBound layouts = lists.layoutsOfConsumers();
         UnaryOperator<ConsumerConfig> check = given -> {
             if (JetStreamJson.write(given).length > lists.maxBytes()) {
                 throw JsError.CONSUMER_CREATE.raise(
                         "configuration is too large, maximum allowed is " + lists.maxBytes() + " bytes");
             }
             ConsumerConfig consumer = rules.check(given, null, lists);
+            if (layouts.admit(Set.of(), ConsumerState.filterOf(consumer).patterns()) == null) {
+                throw JsError.CONSUMER_CREATE.raise(layouts.refusal());
+            }
             DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
             if (!ConsumerRules.counts(consumer)) {
                 SourcingConsumers.checkPlace(

@@ -14,8 +14,18 @@ import java.util.Set;
 public final class LayoutBound {
     public static final int MOST = 128;
 
+    private final long most;
+
     /** How many patterns of each layout are on their way. */
     private final Map<WildcardLayout, Integer> coming = new HashMap<>();
+
+    public LayoutBound() {
+        this(MOST);
+    }
+
+    public LayoutBound(long most) {
+        this.most = most;
+    }
 
     /**
      * Takes places for the layouts of new filters. Known layouts and literal filters always pass.
@@ -28,12 +38,18 @@ public final class LayoutBound {
         long added = asked.keySet().stream()
                 .filter(layout -> needsPlace(layout, indexed) && !coming.containsKey(layout))
                 .count();
-        if (added > 0 && indexed.size() + comingBeyond(indexed) + added > MOST) {
+        if (added > 0 && indexed.size() + comingBeyond(indexed) + added > most) {
             return null;
         }
         asked.forEach((layout, count) -> coming.merge(layout, count, Integer::sum));
         return () -> asked.forEach(
                 (layout, count) -> coming.computeIfPresent(layout, (_, all) -> all > count ? all - count : null));
+    }
+
+    /** Why consumers are refused. */
+    public String refusal() {
+        return "too many different positions of wildcards in the filters of the stream's consumers, maximum allowed is "
+                + most;
     }
 
     /** The number of admitted patterns that have no outcome yet, by layout. */
