@@ -41,6 +41,7 @@ type result struct {
 	Confirmed  int            `json:"confirmed"`
 	Acked      int            `json:"acked"`
 	LongestMs  int64          `json:"longest_ms"`
+	PutsEndMs  int64          `json:"puts_end_ms"` // Unix time
 	Failures   map[string]int `json:"failures"`
 	Violations []string       `json:"violations"`
 }
@@ -184,6 +185,7 @@ func main() {
 		})
 	}
 	putters.Wait()
+	r.update(func() { r.PutsEndMs = time.Now().UnixMilli() })
 	close(stop)
 	publishers.Wait()
 

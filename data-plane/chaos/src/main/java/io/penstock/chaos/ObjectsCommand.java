@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -176,10 +177,15 @@ final class ObjectsCommand implements Callable<Integer> {
             if (!"running".equals(output.readLine())) {
                 throw new IOException("the client did not start");
             }
+            AtomicLong struckAt = new AtomicLong();
             if (kills(round)) {
                 leader.kill();
+                struckAt.set(System.currentTimeMillis());
             } else {
-                leader.whilePaused(() -> ChaosRun.sleep(Duration.ofMillis(pauseMillis)));
+                leader.whilePaused(() -> {
+                    struckAt.set(System.currentTimeMillis());
+                    ChaosRun.sleep(Duration.ofMillis(pauseMillis));
+                });
             }
             String result = output.readLine();
             if (result == null) {
@@ -188,7 +194,11 @@ final class ObjectsCommand implements Callable<Integer> {
             if (kills(round) && round < rounds - 1) {
                 leader.start();
             }
-            return Api.parse(result);
+            JsonNode parsed = Api.parse(result);
+            if (parsed.path("puts_end_ms").asLong() < struckAt.get()) {
+                violations.stuck("the puts of round %d ended before its fault; use more --puts".formatted(round + 1));
+            }
+            return parsed;
         } finally {
             load.destroyForcibly();
         }
