@@ -106,6 +106,20 @@ class LeafUploadsTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"B, false, true", "B, true, false", "OWN, false, false"})
+    void aNewLinkMarksADescriptionUnlessItHasCheckedThePut(String name, boolean put, boolean marked) throws Exception {
+        String description = description(name, Base64.getUrlEncoder());
+        if (put) {
+            leaf.exchange(chunks(name, "aa,bb,c") + description);
+        }
+        RawClient bucket = hub.client(0, "a", "$O.>");
+
+        leaf.send(description);
+
+        assertThat(bucket.until("SHA-256").contains("Penstock-Unchecked: true")).isEqualTo(marked);
+    }
+
     @Test
     void theEndOfAPutIntoTheEdgeSitesOwnBucketPasses() throws Exception {
         assertThat(passes(chunks("OWN", "c") + description("OWN", Base64.getUrlEncoder())))

@@ -48,7 +48,8 @@ class HeaderBlockTest {
             byte[] block = bytes("NATS/1.0" + forged + "\r\nWhom: Who: a\nb\r\n\r\n");
 
             assertThat(HeaderBlock.mayHave(block, "Who")).isTrue();
-            assertThat(HeaderBlock.mayHave(HeaderBlock.with(block, "Who", null), "Who")).isFalse();
+            assertThat(HeaderBlock.mayHave(HeaderBlock.with(block, "Who", null), "Who"))
+                    .isFalse();
             assertThat(text(HeaderBlock.with(block, "Who", "true")))
                     .isEqualTo("NATS/1.0\r\nWhom: Who: a\nb\r\nWho: true\r\n\r\n");
         }

@@ -52,6 +52,12 @@ public final class Uploads {
     /** For so long, a chunk's refusal is given as the reason why chunks are missing. */
     private static final long CAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** A put sends its description within this time of its last chunk, also when it has to repeat it. */
+    private static final long PUT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final ApiError UNCHECKED_PUT =
+            JsError.STREAM_STORE_FAILED.of("the leaf link broke during the put; put the object again");
+
     /**
      * A message on its way into the log.
      *
@@ -98,7 +104,7 @@ public final class Uploads {
         }
         ObjectDescription description = describedBy(command);
         if (description != null && description.chunks() > 0) {
-            ApiError refusal = refusalOf(description);
+            ApiError refusal = endsUncheckedPut(command, description) ? UNCHECKED_PUT : refusalOf(description);
             if (refusal != null) {
                 return refusal;
             }
@@ -177,6 +183,27 @@ public final class Uploads {
     private long stored(String upload) {
         SubjectState held = machine.store().subject(upload);
         return held == null ? 0 : held.messages();
+    }
+
+    /** Whether a description that crossed a leaf link without its chunks is the first one of a recent upload. */
+    private boolean endsUncheckedPut(PublishCommand command, ObjectDescription description) {
+        byte[] headers = Arrays.copyOfRange(command.record(), command.headersOffset(), command.payloadOffset());
+        String upload = description.upload();
+        if (headers.length == 0
+                || Headers.value(headers, ObjectDescription.UNCHECKED) == null
+                || awaitsDescription(upload)) {
+            return false;
+        }
+        SubjectState held = machine.store().subject(upload);
+        if (held == null || chunks.containsKey(upload)) {
+            return true;
+        }
+        try {
+            return loop.now() - machine.store().timestampOf(held.lastSequence()) < PUT_NANOS
+                    && searchUse(upload, held.lastSequence()) >= 0;
+        } catch (NotCachedException | DamagedMessageException | ReadFailedException _) {
+            return true;
+        }
     }
 
     private ApiError refusalOf(ObjectDescription description) {
@@ -260,6 +287,37 @@ public final class Uploads {
             }
         }
         return found;
+    }
+
+    /**
+     * Reads one slice of the descriptions after a sequence, since a rename can leave two that name one upload.
+     *
+     * @return the last sequence that was searched; -1 if a description names the upload or cannot be read
+     */
+    public long searchUse(String upload, long after) {
+        StreamStore store = machine.store();
+        SubjectFilter filter = SubjectFilter.of(ObjectDescription.allBeside(upload));
+        long end = store.sliceEnd(after + 1, MAX_SEARCHED);
+        long sequence = after;
+        long bytes = 0;
+        for (int read = 0; read < MAX_READ && bytes < JetStreamJson.MAX_REQUEST_BYTES; read++) {
+            sequence = sequence < end ? store.nextSequence(filter, sequence + 1, end) : 0;
+            if (sequence == 0) {
+                return Math.min(end, store.state().lastSequence());
+            }
+            StoredMessage message = load(sequence);
+            if (message == null) {
+                return -1;
+            }
+            bytes += message.payload().length;
+            ObjectDescription description = ObjectDescription.parse(message.subject(), message.payload());
+            if (description != null
+                    && description.chunks() > 0
+                    && description.upload().equals(upload)) {
+                return -1;
+            }
+        }
+        return sequence;
     }
 
     private static boolean isWhole(ObjectDescription description, SubjectState held) {

@@ -146,10 +146,14 @@ class BackupTest {
             for (ArchiveEntry entry = in.next(); !entry.isEnd(); entry = in.next()) {
                 if (entry.name().startsWith(ArchiveEntry.CONSUMERS)) {
                     String filters = IntStream.iterate(++consumer, n -> n <= layouts, n -> n + 5)
-                            .mapToObj(n -> "\"k" + n + Integer.toBinaryString(1024 + n)
-                                    .replace("0", ".a").replace("1", ".*") + "\"")
+                            .mapToObj(n -> "\"k" + n
+                                    + Integer.toBinaryString(1024 + n)
+                                            .replace("0", ".a")
+                                            .replace("1", ".*") + "\"")
                             .collect(Collectors.joining(","));
-                    byte[] body = new String(entry.body(), UTF_8).replace("\"one\",\"two\"", filters).getBytes(UTF_8);
+                    byte[] body = new String(entry.body(), UTF_8)
+                            .replace("\"one\",\"two\"", filters)
+                            .getBytes(UTF_8);
                     out.write(new ArchiveEntry(entry.name(), entry.timestampNanos(), 0, 0, body));
                 } else {
                     out.write(entry);
@@ -174,7 +178,9 @@ class BackupTest {
             assertThat(answer.at("/error/description").asText()).contains("consumers, maximum allowed is 512");
             assertNothingIsLeft();
         } else {
-            assertThat(answer.at("/state/consumer_count").asInt()).as("%s", answer).isEqualTo(5);
+            assertThat(answer.at("/state/consumer_count").asInt())
+                    .as("%s", answer)
+                    .isEqualTo(5);
         }
     }
 

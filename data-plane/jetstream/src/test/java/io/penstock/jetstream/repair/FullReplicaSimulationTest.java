@@ -44,7 +44,8 @@ class FullReplicaSimulationTest {
             nodes.settle();
             nodes.runWithCheckpoints(2);
             nodes.isolate(full);
-            assertThat(nodes.api("STREAM.PURGE.S", "{\"filter\":\"s.gone\"}").has("error")).isFalse();
+            assertThat(nodes.api("STREAM.PURGE.S", "{\"filter\":\"s.gone\"}").has("error"))
+                    .isFalse();
             publish(5);
             // The other follower takes no checkpoint, so its log can bring the full one up to date.
             for (int i = 0; i < 30; i++) {
@@ -52,7 +53,9 @@ class FullReplicaSimulationTest {
                 nodes.cluster.run(SECOND / 10);
             }
             List<Path> segments = fillDiskAndCopyPartly();
-            assertThat(segments).as("segments that were given up").anyMatch(file -> !nodes.disks.get(full).exists(file));
+            assertThat(segments)
+                    .as("segments that were given up")
+                    .anyMatch(file -> !nodes.disks.get(full).exists(file));
 
             nodes.disks.get(full).capacity(1L << 30);
             strike();

@@ -132,6 +132,43 @@ class FailedPutTest {
         assertThat(node.payloads("OBJ_B")).doesNotContain("earlier");
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, true", "300, true", "300, false"})
+    void replacedChunksStayWhileAnotherDescriptionNamesThem(int between, boolean renamed) {
+        createWithAnObject("");
+        for (int i = 0; i < between; i++) {
+            node.publish("$O.B.M.other" + i, "{}", ROLLUP);
+        }
+        if (renamed) {
+            node.publish("$O.B.M.renamed", description("old", 1), ROLLUP);
+        }
+        sendChunks(1);
+        describe(1);
+
+        assertThat(purge("new")).isEqualTo(10110);
+
+        assertThat(node.payloads("OBJ_B").contains("earlier")).isEqualTo(renamed);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void aPutWhoseDescriptionCameAloneOnANewLeafLinkIsRefusedButARenameIsNot(boolean stored) {
+        createWithAnObject("");
+        String[] unchecked = {"Nats-Rollup", "sub", "Penstock-Unchecked", "true"};
+        sendChunks(2);
+        if (stored) {
+            node.loop.runAll();
+        }
+
+        JsonNode put = node.publish("$O.B.M.o", description("new", 2), unchecked);
+
+        assertThat(put.at("/error/description").asText()).contains("leaf link broke");
+        assertEarlierStays();
+        assertThat(node.publish("$O.B.M.renamed", description("old", 1), unchecked)
+                        .has("error"))
+                .isFalse();
+    }
+
     @Test
     void theChunksOfAnObjectThatIsNotWholeCanBePurged() {
         createWithAnObject("");
