@@ -59,12 +59,13 @@ record HealthReport(
 
     static HealthReport decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
-        Ailment ailment = Ailment.valueOf(in.text());
+        // Here 0.6.0 writes NONE for a cut link, and LOOP_HANGS for stalls.
+        var _ = in.text();
         boolean avoided = in.varint() != 0;
         long waitMillis = in.varint();
         long probeMillis = in.varint();
         long load = in.varint();
-        var _ = in.text();
+        Ailment ailment = Ailment.valueOf(in.text());
         long stallMillis = in.varint();
         Set<String> hears = new TreeSet<>();
         for (long left = in.varint(); left > 0; left--) {
