@@ -43,7 +43,7 @@ public record PemTls(TrustManagerFactory trust, KeyManagerFactory keys) {
         try {
             KeyStore store = ca == null || ca.isBlank()
                     ? null
-                    : KeyStores.trusting(Pem.of("tls.ca", ca).chain());
+                    : KeyStores.trusting(Pem.pasted("tls.ca", ca).chain());
             TrustManagerFactory factory = ValidAuthorities.factory();
             factory.init(store);
             return factory;
@@ -55,9 +55,10 @@ public record PemTls(TrustManagerFactory trust, KeyManagerFactory keys) {
 
     private static KeyManagerFactory readKeys(String certificate, String key) {
         try {
-            List<X509Certificate> chain = Pem.of("tls.certificate", certificate).chain();
-            PrivateKey own =
-                    Pem.of("secrets.tls_key", key).privateKey(chain.getFirst().getPublicKey());
+            List<X509Certificate> chain =
+                    Pem.pasted("tls.certificate", certificate).chain();
+            PrivateKey own = Pem.pasted("secrets.tls_key", key)
+                    .privateKey(chain.getFirst().getPublicKey());
             return KeyStores.offering(own, chain);
         } catch (Exception e) {
             throw ConnectorException.stall(

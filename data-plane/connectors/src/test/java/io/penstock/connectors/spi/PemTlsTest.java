@@ -28,6 +28,8 @@ import javax.net.ssl.X509TrustManager;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PemTlsTest {
     private static TestingCertificate peer;
@@ -37,9 +39,12 @@ class PemTlsTest {
         peer = TestingCertificate.create(folder);
     }
 
-    @Test
-    void trustsOnlyTheGivenAuthorityAndOffersTheClientsKey() {
-        PemTls tls = PemTls.parse(peer.certificate(), peer.certificate(), peer.key());
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\n    ", "\n\t", " ", ""})
+    void trustsOnlyTheGivenAuthorityAndOffersTheClientsKey(String lineBreak) {
+        String certificate = lineBreak + peer.certificate().replaceAll("\\R", lineBreak);
+        PemTls tls =
+                PemTls.parse(certificate, certificate, lineBreak + peer.key().replaceAll("\\R", lineBreak));
         assertThat(((X509TrustManager) tls.trust().getTrustManagers()[0]).getAcceptedIssuers())
                 .hasSize(1);
         assertThat(((X509KeyManager) tls.keys().getKeyManagers()[0]).getClientAliases("RSA", null))

@@ -37,6 +37,8 @@ public final class Pem {
     /** The end of a block with more text on its line, as after joining files that lack a final newline. */
     private static final Pattern JOINED_END = Pattern.compile("(?m)(-----END [^-\\r\\n]++-----)\\h*+(?!$)");
 
+    private static final Pattern DELIMITER = Pattern.compile("-----(?:BEGIN|END) [A-Z ]++-----");
+
     private final String source;
     private final List<PemObject> blocks = new ArrayList<>();
 
@@ -54,6 +56,11 @@ public final class Pem {
     /** @param source the file or field that messages name */
     public static Pem of(String source, String text) {
         return new Pem(source, JOINED_END.matcher(text).replaceAll("$1\n"));
+    }
+
+    /** For the value of a field, which may be indented or have lost its line breaks. In a file, that disables a block. */
+    public static Pem pasted(String source, String text) {
+        return new Pem(source, DELIMITER.matcher(text).replaceAll("\n$0\n"));
     }
 
     /** Skips the blocks that begin on the line of another's END. */
