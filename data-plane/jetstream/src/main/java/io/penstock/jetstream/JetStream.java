@@ -530,7 +530,7 @@ public final class JetStream implements AutoCloseable {
             return new StreamSubjects(
                     Subjects.fromUtf8(stream.name()),
                     subjects.stream().map(Subjects::fromUtf8).toList(),
-                    !stream.noAck());
+                    !stream.noAck() && !hosts.accounts().formerNames(account).lacksSuccessor(stream));
         }
 
         @Override

@@ -82,6 +82,11 @@ public final class FormerNames {
         return successorOf(stream) != null || (spansRegions && Supersession.of(stream) != null);
     }
 
+    /** Whether the stream is superseded and its successor is deleted or lost. Only a promotion ends that state. */
+    public boolean lacksSuccessor(StreamConfig stream) {
+        return spansRegions && Supersession.of(stream) != null && successorOf(stream) == null;
+    }
+
     /** The stream that has taken one of these names and still exists, or null. */
     public RemoteStream successorOf(StreamConfig stream) {
         RemoteStream first = otherHolder(Failover.firstName(stream), stream);

@@ -3,6 +3,7 @@ package io.penstock.server.region;
 import static io.penstock.server.TestingClient.PATIENCE;
 import static io.penstock.server.TestingSites.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -81,6 +82,7 @@ class FailoverWireTest {
             aNewMirrorReplacesARestoredOne();
             aPromotedQueueIsRestoredWithoutItsMirrorsReader();
             aWatcherSeesEachValueOnceAcrossAPromotion();
+            aStreamWithoutItsSuccessorHasNoResponders();
         }
     }
 
@@ -285,6 +287,19 @@ class FailoverWireTest {
         bucket.put("k", "after");
         await("the new value", () -> seen.contains("k=after"));
         assertThat(seen).containsExactly("k=before", "k=after");
+    }
+
+    private void aStreamWithoutItsSuccessorHasNoResponders() throws Exception {
+        west.stream("ALONE", "'subjects':['alone']");
+        east.stream("GONE", mirrorOf("ALONE"));
+        application.publish("alone", 1, 1);
+        east.awaitMessages("GONE", 1);
+        east.require("STREAM.PROMOTE.GONE", "{'planned':true}");
+        await("the deletion", () -> east.attempt("STREAM.DELETE.GONE").has("success"));
+        west.await("STREAM.INFO.ALONE", "/superseded_by/missing", "true");
+
+        assertThatThrownBy(() -> application.nats().jetStream().publish("alone", new byte[0]))
+                .hasMessageContaining("No Responders");
     }
 
     private void publishAndWork(TestingClient worker) throws Exception {

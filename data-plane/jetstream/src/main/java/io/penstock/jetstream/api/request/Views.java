@@ -9,7 +9,6 @@ import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.DeclaredReplicas;
 import io.penstock.jetstream.config.Successor;
-import io.penstock.jetstream.config.Supersession;
 import io.penstock.jetstream.failover.standby.FailoverMirror;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
@@ -130,8 +129,7 @@ public final class Views {
             successor.put("pending", Successor.of(machine.config()) == null ? "claimed" : "decided");
         }
         if (info.get("superseded_by") instanceof ObjectNode successor
-                && Supersession.of(machine.config()) != null
-                && account.remote().formerNames().successorOf(machine.config()) == null) {
+                && account.remote().formerNames().lacksSuccessor(machine.config())) {
             successor.put("missing", true);
         }
         return info;
