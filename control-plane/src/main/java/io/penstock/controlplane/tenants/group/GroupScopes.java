@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.tenants.group.ScopeTemplate.SubjectPermission;
+import io.penstock.protocol.ClosedSubjects;
 import jakarta.inject.Singleton;
 import java.util.List;
 
@@ -60,32 +61,13 @@ public class GroupScopes {
         return out;
     }
 
-    /**
-     * `$SYS` stays closed but for a client's questions about itself and its account, such as `$SYS.REQ.SERVER.PING.CONNZ`. A
-     * deny list has no exceptions, so it names what changes something. The broker answers nothing else in a tenant's account.
-     */
     private ObjectNode permission(SubjectPermission given, boolean publish) {
         ObjectNode out = json.createObjectNode();
         ArrayNode allow = strings(given.allow());
         ArrayNode deny = strings(given.deny());
-        if (publish) {
-            for (String closed : List.of(
-                    "$SYS.ACCOUNT.>",
-                    "$SYS.SERVER.>",
-                    "$SYS.REQ.SERVER.*.KICK",
-                    "$SYS.REQ.SERVER.*.LDM",
-                    "$SYS.REQ.SERVER.*.RELOAD",
-                    "$SYS.REQ.ACCOUNT.*.CLAIMS.>",
-                    "$SYS.REQ.CLAIMS.>",
-                    "$SYS.DEBUG.>")) {
-                deny.add(closed);
-            }
-            if (!allow.isEmpty() && !given.allow().contains(ScopeTemplate.OWN_INFO)) {
-                allow.add(ScopeTemplate.OWN_INFO);
-            }
-        } else {
-            // Clients may hear their account's events, but may not answer in the broker's place.
-            deny.add("$SYS.REQ.>").add("$SYS._INBOX.>").add("$SYS.DEBUG.>");
+        (publish ? ClosedSubjects.PUBLISH : ClosedSubjects.SUBSCRIBE).forEach(deny::add);
+        if (publish && !allow.isEmpty() && !given.allow().contains(ScopeTemplate.OWN_INFO)) {
+            allow.add(ScopeTemplate.OWN_INFO);
         }
         out.set("allow", allow);
         out.set("deny", deny);

@@ -1,32 +1,21 @@
 package io.penstock.broker.permission;
 
+import io.penstock.protocol.ClosedSubjects;
 import java.util.List;
+import java.util.stream.Stream;
 
-/**
- * The subjects below {@code $SYS} that no user of a managed account may use, whatever its JWT says. Users may still ask
- * about themselves and their account, and hear its events.
- */
+/** What no user of a managed account may use, whatever its JWT says: the {@link ClosedSubjects} and those of auth callouts. */
 public final class SystemDenials {
     public static final String CALLOUT_REQUEST = "$SYS.REQ.USER.AUTH";
     public static final String CALLOUT_INBOX_PREFIX = "$SYS._INBOX.";
 
-    public static final List<String> PUBLISH = List.of(
-            "$SYS.ACCOUNT.>",
-            "$SYS.SERVER.>",
-            "$SYS.REQ.SERVER.*.KICK",
-            "$SYS.REQ.SERVER.*.LDM",
-            "$SYS.REQ.SERVER.*.RELOAD",
-            "$SYS.REQ.ACCOUNT.*.CLAIMS.>",
-            "$SYS.REQ.CLAIMS.>",
-            "$SYS.DEBUG.>",
-            CALLOUT_REQUEST,
-            CALLOUT_INBOX_PREFIX + ">");
-
-    public static final List<String> SUBSCRIBE = List.of("$SYS.REQ.>", CALLOUT_INBOX_PREFIX + ">", "$SYS.DEBUG.>");
+    private static final List<String> PUBLISH = Stream.concat(
+                    ClosedSubjects.PUBLISH.stream(), Stream.of(CALLOUT_REQUEST, CALLOUT_INBOX_PREFIX + ">"))
+            .toList();
 
     private SystemDenials() {}
 
     public static Permissions addTo(Permissions permissions) {
-        return permissions.denying(PUBLISH, SUBSCRIBE);
+        return permissions.denying(PUBLISH, ClosedSubjects.SUBSCRIBE);
     }
 }
