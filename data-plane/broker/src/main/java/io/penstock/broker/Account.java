@@ -103,9 +103,6 @@ public interface Account {
     /** The same for the other nodes of the cluster. */
     TrafficStats routeTraffic();
 
-    /** Leaf node connections to other nodes. */
-    int remoteLeafNodeCount();
-
     /** Another node tells how many connections it has; limits count them. Zeros when it is gone. */
     void setRemoteConnections(String node, int connections, int leafNodes);
 

@@ -92,11 +92,6 @@ public final class TestingStoreFactory implements StoreFactory {
     }
 
     @Override
-    public long usableBytes() {
-        return Long.MAX_VALUE;
-    }
-
-    @Override
     public void syncDirectories() {}
 
     @Override

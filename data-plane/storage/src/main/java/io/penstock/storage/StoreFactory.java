@@ -66,9 +66,6 @@ public interface StoreFactory extends AutoCloseable {
     /** Bytes in use by open file stores. Any thread. */
     long usedBytes();
 
-    /** Bytes the disk still takes. Any thread. */
-    long usableBytes();
-
     /** Makes creations and deletions of stores durable; call it before the log drops their entries. Any thread. */
     void syncDirectories() throws java.io.IOException;
 

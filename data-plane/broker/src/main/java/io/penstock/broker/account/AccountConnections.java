@@ -120,10 +120,6 @@ final class AccountConnections {
         return remoteConnections;
     }
 
-    int remoteLeafNodes() {
-        return remoteLeafNodes;
-    }
-
     synchronized MeterReading metered() {
         return connectionTime.read(System.nanoTime());
     }

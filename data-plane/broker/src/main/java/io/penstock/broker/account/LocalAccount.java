@@ -130,11 +130,6 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     @Override
-    public int remoteLeafNodeCount() {
-        return connections.remoteLeafNodes();
-    }
-
-    @Override
     public void setRemoteConnections(String node, int count, int leafNodes) {
         connections.setRemote(node, count, leafNodes);
         closeExcess();

@@ -98,9 +98,6 @@ public abstract sealed class AccessControl implements AutoCloseable permits Conf
     /** An account, brought in from the resolver in operator mode; fails when there is none of that name. */
     public abstract CompletionStage<Account> account(String name);
 
-    /** Logins refused because their account is not pinned. */
-    public abstract long pinnedAccountFailures();
-
     @Override
     public void close() {
         workers.close();

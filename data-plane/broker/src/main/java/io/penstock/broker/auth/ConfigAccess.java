@@ -150,11 +150,6 @@ final class ConfigAccess extends AccessControl {
     }
 
     @Override
-    public long pinnedAccountFailures() {
-        return 0;
-    }
-
-    @Override
     public void close() {
         system.close();
         super.close();

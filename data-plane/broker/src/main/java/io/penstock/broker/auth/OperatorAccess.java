@@ -365,11 +365,6 @@ final class OperatorAccess extends AccessControl {
     }
 
     @Override
-    public long pinnedAccountFailures() {
-        return authenticator.pinnedFailures();
-    }
-
-    @Override
     public void close() {
         system.close();
         super.close();

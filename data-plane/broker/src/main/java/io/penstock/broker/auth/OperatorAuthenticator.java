@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,7 +49,6 @@ final class OperatorAuthenticator implements Authenticator {
     private final InstantSource clock;
     private final LoginQueue logins;
     private final TenantKeyIndex tenantKeys = new TenantKeyIndex();
-    private final LongAdder pinnedFailures = new LongAdder();
 
     /** @param executor where signatures are verified, away from the event loops */
     OperatorAuthenticator(
@@ -96,10 +94,6 @@ final class OperatorAuthenticator implements Authenticator {
 
     void removed(Account account) {
         tenantKeys.remove(account.name());
-    }
-
-    long pinnedFailures() {
-        return pinnedFailures.sum();
     }
 
     @Override
@@ -329,7 +323,6 @@ final class OperatorAuthenticator implements Authenticator {
 
     private void requirePinned(String account) throws RefusedException {
         if (!isPinned(account)) {
-            pinnedFailures.increment();
             throw new RefusedException("account " + account + " is not among resolver_pinned_accounts");
         }
     }

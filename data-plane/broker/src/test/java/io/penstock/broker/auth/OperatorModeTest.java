@@ -127,7 +127,6 @@ class OperatorModeTest {
                 TestingWire bad = dial(pinned.port(), encode(claims(USER, other, UserLimits.UNLIMITED), other), USER)) {
             good.flush();
             assertThat(bad.next()).isEqualTo("-ERR 'Authorization Violation'");
-            assertThat(pinned.access().pinnedAccountFailures()).isEqualTo(1);
         }
     }
 

@@ -96,10 +96,6 @@ final class Cluster implements AutoCloseable {
         return List.copyOf(machines).subList(0, ZONES.size());
     }
 
-    List<Member> machines() {
-        return machines;
-    }
-
     List<Member> others(Member member) {
         return members().stream().filter(other -> !other.equals(member)).toList();
     }

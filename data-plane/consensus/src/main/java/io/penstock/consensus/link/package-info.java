@@ -7,7 +7,7 @@
  * after the proof give the lowest and highest version, and the link uses the highest that both support. A greeting
  * without them means version 1.
  *
- * <p>Version 2 sends frames above 256 KiB in fragments: BEGIN (10) with kind and length, then FRAGMENT (11).
+ * <p>Frames above 256 KiB are sent in fragments: BEGIN (10) with kind and length, then FRAGMENT (11).
  * Heartbeats, votes, Raft's answers and pings overtake entries, so they wait for less than 512 KiB plus the socket's
  * buffers. On version 1 they cannot overtake the frame being sent.
  */

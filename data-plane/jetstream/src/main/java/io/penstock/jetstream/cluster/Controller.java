@@ -103,7 +103,7 @@ public final class Controller {
         transfers.balance();
     }
 
-    /** Records the lowest version of all nodes, once each is linked.  */
+    /** Records the lowest version of all nodes, once each is linked. */
     private void raiseClusterVersion() {
         MetaState state = machine.state();
         int lowest = Stream.concat(

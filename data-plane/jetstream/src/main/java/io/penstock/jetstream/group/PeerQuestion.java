@@ -37,7 +37,7 @@ public record PeerQuestion(Kind kind, String group, long stream, long number, St
         WANTED(10, false),
         /** Which messages of the stream are damaged; the sequences in question follow the file. */
         DAMAGED(11, false),
-        /** Whether the node finds the object that the file names.  */
+        /** Whether the node finds the object that the file names. */
         ARCHIVE_PROBE(12, false),
         /** A part of the state, beside its messages, of a stream that is fenced. The number is its offset. */
         REST_PART(13, true),
@@ -46,9 +46,9 @@ public record PeerQuestion(Kind kind, String group, long stream, long number, St
          * The file names the attempt, and the offset follows it.
          */
         DESCRIBE_PART(14, false),
-        /** The open batches and pinned clients of the former leader follow the file.  */
+        /** The open batches and pinned clients of the former leader follow the file. */
         LEADER_STATE(20, true),
-        /** Whether the node is nearly full.  */
+        /** Whether the node is nearly full. */
         NEARLY_FULL(21, false);
 
         private final int code;

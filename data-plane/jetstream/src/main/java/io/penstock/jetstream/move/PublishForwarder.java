@@ -41,7 +41,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     /** The other side's answer when it has taken what it was passed. */
     static final byte TAKEN = 1;
 
-    /** Marks the first piece after {@link #SETTLE} that leaves nothing waiting.  */
+    /** Marks the first piece after {@link #SETTLE} that leaves nothing waiting. */
     static final long CAUGHT_UP = 1;
 
     private enum State implements Lifecycle.State<State> {

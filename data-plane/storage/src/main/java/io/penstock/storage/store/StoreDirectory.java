@@ -430,16 +430,6 @@ public final class StoreDirectory implements StoreFactory {
     }
 
     @Override
-    public long usableBytes() {
-        try {
-            return disk.usableSpace(root);
-        } catch (IOException e) {
-            events.writeFailed(root.toString(), e);
-            return 0;
-        }
-    }
-
-    @Override
     public void paceCheckpoints(boolean paced) {
         context.pacedCheckpoints = paced;
     }

@@ -34,7 +34,7 @@ public final class StreamBirth {
         return birth.equals(of(metadata, created)) || birth.equals(Long.toString(created));
     }
 
-    /** The description that limits the export of a stream share to one stream. Earlier nodes ignore it. */
+    /** The description that limits the export of a stream share to one stream. Nodes of 0.6.0 ignore it. */
     public static String description(String birth) {
         return DESCRIPTION + birth;
     }

@@ -73,7 +73,8 @@ public final class LetterService {
                 }
                 case LetterRequest.Routes routes -> reply.accept(routes(stream, routes));
                 case LetterRequest.ForFailover request -> FailoverService.answer(stream, request.body(), reply);
-                case null -> reply.accept(LetterReply.refused("stream " + name + " is led by an earlier release"));
+                case null ->
+                    reply.accept(LetterReply.refused("the leader of stream " + name + " does not know this request"));
             }
         }
         return true;

@@ -55,8 +55,4 @@ public final class Pages {
     public static ObjectNode page(int total, int offset, int limit) {
         return JetStreamJson.object().put("total", total).put("offset", offset).put("limit", limit);
     }
-
-    public static <T> List<T> slice(List<T> all, int from, int limit) {
-        return all.subList(from, Math.min(all.size(), from + limit));
-    }
 }

@@ -8,11 +8,10 @@ import io.penstock.protocol.jetstream.StreamConfig;
 
 /** The format of the metadata's snapshots. */
 final class MetaSnapshots {
-
     /** Adds the cluster version to format 2. Format 1 does not say since when a stream moves. */
     private static final int FORMAT_WITH_VERSION = 3;
 
-    /** Adds whether the balancer is paused.  */
+    /** Adds whether the balancer is paused. */
     private static final int FORMAT_WITH_BALANCER = 4;
 
     /** Adds the latest deletions. Only this format is written. */
