@@ -1,8 +1,6 @@
 package io.penstock.billing.catalog;
 
 import java.math.BigDecimal;
-import java.util.Arrays;
-import java.util.Optional;
 
 /** The meters that a plan can charge for. */
 public enum PricedMeter {
@@ -35,10 +33,6 @@ public enum PricedMeter {
         this.key = key;
         this.unit = unit;
         this.label = label;
-    }
-
-    public static Optional<PricedMeter> byKey(String key) {
-        return Arrays.stream(values()).filter(meter -> meter.key.equals(key)).findFirst();
     }
 
     public String key() {

@@ -27,10 +27,6 @@ public final class Room {
         return entitlement;
     }
 
-    public boolean limitsNothing() {
-        return entitlement.limitsNothing();
-    }
-
     public boolean limits(Limit limit) {
         return allowed.get(limit) != Amounts.UNLIMITED;
     }

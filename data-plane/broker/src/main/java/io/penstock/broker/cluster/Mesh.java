@@ -532,11 +532,6 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
     // The view.
 
     @Override
-    public NodeDescription self() {
-        return context.node().describe();
-    }
-
-    @Override
     public Map<String, NodeDescription> nodes() {
         return nodes;
     }

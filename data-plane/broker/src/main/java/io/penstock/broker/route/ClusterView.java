@@ -7,9 +7,6 @@ public interface ClusterView {
     /** The usual time that a doubted node has to answer. */
     long PROBE_MILLIS = 1_000;
 
-    /** What this node tells of itself. */
-    NodeDescription self();
-
     /** Nodes with routes to this one, by name, without this one. A snapshot. */
     Map<String, NodeDescription> nodes();
 

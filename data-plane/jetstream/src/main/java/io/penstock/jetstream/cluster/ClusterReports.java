@@ -198,11 +198,6 @@ public final class ClusterReports {
         return crc.getValue();
     }
 
-    /** The last entry of the metadata's log applied here. */
-    public long applied() {
-        return machine.appliedIndex();
-    }
-
     /** Names of the nodes that have, or are to have, a replica of a stream; empty when there is no such stream. */
     public List<String> replicas(String account, String stream) {
         StreamAssignment found = machine.state().stream(account, stream);

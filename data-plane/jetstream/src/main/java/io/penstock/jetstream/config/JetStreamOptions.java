@@ -215,16 +215,6 @@ public record JetStreamOptions(
 
         private Builder() {}
 
-        public Builder storeDirectory(Path value) {
-            this.storeDirectory = value;
-            return this;
-        }
-
-        public Builder serverName(String value) {
-            this.serverName = value;
-            return this;
-        }
-
         public Builder adoptStore(String value) {
             this.adoptStore = value;
             return this;

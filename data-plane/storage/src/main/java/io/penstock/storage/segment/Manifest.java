@@ -105,11 +105,6 @@ public record Manifest(
             return deleted == null || (deleted[ordinal >>> 6] & (1L << ordinal)) == 0;
         }
 
-        /** The same records in a file that is not compressed. */
-        public BlockEntry plain() {
-            return with(0, index);
-        }
-
         public BlockEntry with(byte[] newIndex) {
             return with(packed, newIndex);
         }

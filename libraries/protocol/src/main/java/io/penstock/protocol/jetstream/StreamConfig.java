@@ -369,11 +369,6 @@ public record StreamConfig(
             return this;
         }
 
-        public Builder allowMsgCounter(boolean value) {
-            this.allowMsgCounter = value;
-            return this;
-        }
-
         public Builder allowAtomic(boolean value) {
             this.allowAtomic = value;
             return this;

@@ -1,6 +1,5 @@
 package io.penstock.consensus.raft.membership;
 
-import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import java.util.Collection;
@@ -26,10 +25,6 @@ public record Members(Set<String> voters, Set<String> learners, List<Set<String>
         Set<String> listening = names(learners);
         listening.removeAll(voting);
         return new Members(voting, listening, before.isEmpty() ? List.of(present) : List.of(present, before));
-    }
-
-    public static Members of(Configuration configuration) {
-        return of(configuration.getPeers(), null, configuration.getLearners());
     }
 
     /** The members a mark tells of. */

@@ -14,7 +14,6 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
 
 /**
  * How far a consumer has come: what it delivered, what of it is acknowledged. The log keeps one of these per consumer;
@@ -423,10 +422,6 @@ public final class ConsumerState {
 
     public void mirrorReader(boolean next) {
         mirrorReader = next;
-    }
-
-    LongStream exhausted() {
-        return InitialSequences.keys(exhausted);
     }
 
     public int id() {

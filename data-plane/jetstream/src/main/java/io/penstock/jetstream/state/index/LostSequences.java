@@ -5,9 +5,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.LostMessages;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /** The messages that a stream lost to damage since it was last purged. Part of its replicated state. */
 public final class LostSequences {
@@ -35,11 +33,6 @@ public final class LostSequences {
 
     public long count() {
         return count;
-    }
-
-    /** Tests whether a sequence may be among them. Any may, once they are too many to list. */
-    public LongPredicate mayContain() {
-        return count > latest.size() ? _ -> true : Set.copyOf(latest)::contains;
     }
 
     /** As stream info shows them; null when nothing is lost. */

@@ -3,7 +3,6 @@ package io.penstock.server.config.syntax;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /** A parsed value with the place it came from: that of its key, or its own inside an array. */
 public sealed interface ConfigValue {
@@ -104,18 +103,6 @@ public sealed interface ConfigValue {
         @Override
         public String kind() {
             return "a map";
-        }
-
-        /** The value of the first key that equals one of the names, whatever its case, or null. */
-        public ConfigValue find(String... names) {
-            for (Map.Entry<String, ConfigValue> entry : entries.entrySet()) {
-                for (String name : names) {
-                    if (name.equalsIgnoreCase(entry.getKey())) {
-                        return entry.getValue();
-                    }
-                }
-            }
-            return null;
         }
     }
 }

@@ -84,10 +84,6 @@ public final class Problems {
         advise(value.position(), "\"" + key + "\" is ignored: " + why);
     }
 
-    List<ConfigProblem> errors() {
-        return errors;
-    }
-
     public List<ConfigProblem> warnings() {
         return warnings;
     }
