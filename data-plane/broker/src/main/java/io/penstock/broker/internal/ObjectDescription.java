@@ -17,7 +17,7 @@ public record ObjectDescription(String upload, long chunks, boolean deleted, Str
 
     public static final String PREFIX = "$O.";
 
-    /** A header for the bucket's leader: a new leaf link has brought this description, and none of its chunks. */
+    /** A header for the bucket's leader: a leaf link has brought this description, and none of its chunks. */
     public static final String UNCHECKED = "Penstock-Unchecked";
 
     private static final String CHUNKS = ".C.";

@@ -12,18 +12,15 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Checks the digest of each object that is put through one link. On the link's loop.
  *
  * <p>A nats-server answers "no responders" by itself while the link is down or lacks the bucket's interest. nats.go then
  * repeats the chunk late and from a buffer that it has reused, so the number of chunks is right and their content is not.
- * If the link then breaks, the description comes alone on the next one. It looks like a rename, so the bucket's leader decides.
+ * If the edge site then changes links, the description comes alone. It looks like a rename, so the bucket's leader decides.
  */
 final class LeafUploads {
     private static final byte[] OBJECTS = ObjectDescription.PREFIX.getBytes(StandardCharsets.ISO_8859_1);
@@ -37,9 +34,6 @@ final class LeafUploads {
 
     private static final int BYTES_PER_WORK_UNIT = 512;
 
-    /** For so long, a description may belong to chunks that an earlier link has brought. */
-    private static final long NEW_LINK_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private static final class Upload {
         final MessageDigest digest = newDigest();
         long chunks;
@@ -50,11 +44,6 @@ final class LeafUploads {
 
     /** By the subject of their chunks. */
     private final SequencedMap<String, Upload> open = new LinkedHashMap<>();
-
-    /** The uploads whose digests have matched while the link is new. */
-    private final Set<String> checked = new HashSet<>();
-
-    private final long linkedAt = System.nanoTime();
 
     LeafUploads(Lane lane, SubscriptionMemory memory) {
         this.lane = lane;
@@ -97,12 +86,7 @@ final class LeafUploads {
     }
 
     private PublishFailure finish(Envelope message) {
-        boolean newLink = System.nanoTime() - linkedAt < NEW_LINK_NANOS;
-        if (!newLink && !checked.isEmpty()) {
-            checked.forEach(subject -> memory.release(UPLOAD_BYTES + subject.length()));
-            checked.clear();
-        }
-        if ((open.isEmpty() && !newLink) || message.content().payloadLength() > ObjectDescription.MAX_BYTES) {
+        if (message.content().payloadLength() > ObjectDescription.MAX_BYTES) {
             return null;
         }
         lane.spend(message.content().payloadLength() / BYTES_PER_WORK_UNIT);
@@ -113,7 +97,7 @@ final class LeafUploads {
         }
         if (upload == null) {
             // A new name or new metadata comes without chunks.
-            if (newLink && !checked.contains(description.upload()) && isForHub(message)) {
+            if (isForHub(message)) {
                 message.content().setHeaders(HeaderBlock.with(message.headers(), ObjectDescription.UNCHECKED, "true"));
             }
             return null;
@@ -122,25 +106,11 @@ final class LeafUploads {
             // A subscriber may have begun to watch a put into the other side's own bucket.
             return isForHub(message) ? PublishFailure.BROKEN_UPLOAD : null;
         }
-        if (!matches(description.digest(), upload.digest.digest())) {
-            return PublishFailure.BROKEN_UPLOAD;
-        }
-        if (newLink) {
-            remember(description.upload());
-        }
-        return null;
+        return matches(description.digest(), upload.digest.digest()) ? null : PublishFailure.BROKEN_UPLOAD;
     }
 
     private static boolean isForHub(Envelope message) {
         return message.account().streamFor(message.route()) != null;
-    }
-
-    private void remember(String upload) {
-        if (checked.size() < MAX_UPLOADS
-                && !checked.contains(upload)
-                && memory.tryCharge(UPLOAD_BYTES + upload.length())) {
-            checked.add(upload);
-        }
     }
 
     /** Libraries differ in the alphabet and the padding of Base64. A digest of another kind is not checked. */

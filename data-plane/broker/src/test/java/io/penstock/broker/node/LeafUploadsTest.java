@@ -108,14 +108,10 @@ class LeafUploadsTest {
 
     @ParameterizedTest
     @CsvSource({"B, false, true", "B, true, false", "OWN, false, false"})
-    void aNewLinkMarksADescriptionUnlessItHasCheckedThePut(String name, boolean put, boolean marked) throws Exception {
-        String description = description(name, Base64.getUrlEncoder());
-        if (put) {
-            leaf.exchange(chunks(name, "aa,bb,c") + description);
-        }
+    void aLinkMarksADescriptionThatComesWithoutItsChunks(String name, boolean put, boolean marked) throws Exception {
         RawClient bucket = hub.client(0, "a", "$O.>");
 
-        leaf.send(description);
+        leaf.send((put ? chunks(name, "aa,bb,c") : "") + description(name, Base64.getUrlEncoder()));
 
         assertThat(bucket.until("SHA-256").contains("Penstock-Unchecked: true")).isEqualTo(marked);
     }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.broker.internal.ObjectDescription;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.cut.Removal;
 import io.penstock.jetstream.state.cut.RemovalLogs;
@@ -45,6 +46,9 @@ final class StreamMessages {
     private final RemovalLogs removals = new RemovalLogs();
     private final FeatureState features;
     private Map<String, Source> sources = Map.of();
+
+    /** See {@link StreamMachine#descriptionPurgedAt}. */
+    long descriptionPurgedAt;
 
     private StreamConfig config;
     private SubjectTransform transform;
@@ -197,6 +201,11 @@ final class StreamMessages {
         if (purged > 0 && (!removals.isEmpty() || features.deletions().exists())) {
             long below = keep == 0 ? belowSequence : store.nextSequence(filter, 1);
             notePurge(filter, first, below <= 0 ? last : below - 1);
+        }
+        if (purged > 0
+                && filter.isLiteral()
+                && ObjectDescription.isDescription(filter.patterns().getFirst())) {
+            descriptionPurgedAt = last;
         }
         boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
         if (skips) {

@@ -56,7 +56,7 @@ public final class Uploads {
     private static final long PUT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private static final ApiError UNCHECKED_PUT =
-            JsError.STREAM_STORE_FAILED.of("the leaf link broke during the put; put the object again");
+            JsError.STREAM_STORE_FAILED.of("the leaf link broke or changed during the put; put the object again");
 
     /**
      * A message on its way into the log.
@@ -198,12 +198,23 @@ public final class Uploads {
         if (held == null || chunks.containsKey(upload)) {
             return true;
         }
+        if (machine.descriptionPurgedAt() > held.lastSequence() || updates(command, upload)) {
+            // nats.rs purges the former name's description first, so a refusal would lose the object.
+            return false;
+        }
         try {
             return loop.now() - machine.store().timestampOf(held.lastSequence()) < PUT_NANOS
                     && searchUse(upload, held.lastSequence()) >= 0;
         } catch (NotCachedException | DamagedMessageException | ReadFailedException _) {
             return true;
         }
+    }
+
+    private boolean updates(PublishCommand command, String upload) {
+        SubjectState held = machine.store().subject(command.subject());
+        StoredMessage last = held == null ? null : load(held.lastSequence());
+        ObjectDescription earlier = last == null ? null : ObjectDescription.parse(command.subject(), last.payload());
+        return earlier != null && earlier.upload().equals(upload);
     }
 
     private ApiError refusalOf(ObjectDescription description) {

@@ -152,7 +152,7 @@ class FailedPutTest {
 
     @ParameterizedTest
     @CsvSource({"true", "false"})
-    void aPutWhoseDescriptionCameAloneOnANewLeafLinkIsRefusedButARenameIsNot(boolean stored) {
+    void aPutWhoseDescriptionCameAloneOnALeafLinkIsRefusedButARenameIsNot(boolean stored) {
         createWithAnObject("");
         String[] unchecked = {"Nats-Rollup", "sub", "Penstock-Unchecked", "true"};
         sendChunks(2);
@@ -167,6 +167,38 @@ class FailedPutTest {
         assertThat(node.publish("$O.B.M.renamed", description("old", 1), unchecked)
                         .has("error"))
                 .isFalse();
+    }
+
+    /** nats.rs renames in this order. */
+    @Test
+    void aRenameOverALeafLinkMayPurgeTheFormerNameFirst() {
+        createWithAnObject("");
+        String[] unchecked = {"Nats-Rollup", "sub", "Penstock-Unchecked", "true"};
+        node.api("STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.M.o\"}");
+
+        JsonNode renamed = node.publish("$O.B.M.renamed", description("old", 1), unchecked);
+
+        assertThat(renamed.has("error")).isFalse();
+        assertThat(node.payloads("OBJ_B")).containsExactly("earlier", description("old", 1));
+        sendChunks(1);
+        node.loop.runAll();
+        assertThat(node.publish("$O.B.M.o", description("new", 1), unchecked)
+                        .at("/error/err_code")
+                        .asInt())
+                .isEqualTo(10077);
+    }
+
+    @Test
+    void metadataChangesTwiceOverALeafLinkInABusyBucket() {
+        createWithAnObject("");
+        for (int i = 0; i < 300; i++) {
+            node.publish("$O.B.M.other" + i, "{}", ROLLUP);
+        }
+        for (int update = 0; update < 2; update++) {
+            JsonNode ack =
+                    node.publish("$O.B.M.o", description("old", 1), "Nats-Rollup", "sub", "Penstock-Unchecked", "true");
+            assertThat(ack.has("error")).isFalse();
+        }
     }
 
     @Test
