@@ -248,6 +248,20 @@ public interface StreamStore extends AutoCloseable {
     /** The first sequence whose message was stored at or after this time; last + 1 when there is none. */
     long sequenceAt(long timestampNanos);
 
+    /**
+     * As {@link #sequenceAt}, which ends too early in a segment whose file is missing.
+     *
+     * @throws DamagedMessageException when the search ends at a message that cannot be read
+     */
+    default long exactSequenceAt(long timestampNanos) {
+        long sequence = sequenceAt(timestampNanos);
+        if (isDamaged(sequence)) {
+            // The read reports the damage.
+            var _ = load(sequence);
+        }
+        return sequence;
+    }
+
     /** Visits the missing sequences between first and last in rising order, until the visitor answers false. */
     default void deleted(LongPredicate visitor) {
         deleted(0, Long.MAX_VALUE, visitor);

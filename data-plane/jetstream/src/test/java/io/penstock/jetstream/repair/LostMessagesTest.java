@@ -133,6 +133,28 @@ class LostMessagesTest {
     }
 
     @Test
+    void aSearchByTimeThatEndsAtDamageFailsUntilTheLossIsRecorded() throws Exception {
+        fill("");
+        flip(1);
+        String create = "$JS.API.CONSUMER.CREATE.S.t";
+        String config = """
+                {"stream_name":"S","config":{"deliver_policy":"by_start_time","opt_start_time":"1971-01-01T00:00:00Z"}}""";
+        try (TestingServer server = new TestingServer(disk)) {
+            assertThat(server.request(create, config).at("/error/description").asText())
+                    .isEqualTo("message 1 is damaged in storage");
+            TestingServer.await(() -> state(server).has("lost"));
+            assertThat(Answers.error(server.request(create, config))).isZero();
+        }
+        flip(2);
+        try (TestingServer server = new TestingServer(disk)) {
+            String get = "{\"multi_last\":[\"s.a\"],\"up_to_time\":\"1971-01-01T00:00:00Z\"}";
+            assertThat(TestingServer.next(server.send("$JS.API.DIRECT.GET.S", get))
+                            .status())
+                    .isEqualTo("500 message 2 is damaged in storage");
+        }
+    }
+
+    @Test
     void aReadErrorShowsUntilTheReadSucceedsAndLosesNothing() throws Exception {
         fill("");
         try (TestingServer server = new TestingServer(disk)) {

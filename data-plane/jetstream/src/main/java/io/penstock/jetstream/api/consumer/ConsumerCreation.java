@@ -42,6 +42,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
@@ -49,6 +50,7 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.text.WorkerSettings;
+import io.penstock.storage.StorageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -142,8 +144,8 @@ public final class ConsumerCreation {
         if (Calls.stillLed(call, CREATED, stream)) {
             try {
                 step.run();
-            } catch (JsException e) {
-                Responder.error(call, CREATED, e.error());
+            } catch (JsException | StorageException e) {
+                Responder.failed(call, CREATED, e);
             }
         }
     }
@@ -310,6 +312,10 @@ public final class ConsumerCreation {
         if (exists) {
             put(call, stream, id, config, body, new AccountQuotas.Reservation());
             return;
+        }
+        if (config.optStartTime() != null) {
+            // The log's record cannot fail, so it would start the consumer too early in a missing segment.
+            stream.machine().store().exactSequenceAt(GoTime.nanos(config.optStartTime()));
         }
         Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream, config, limit);
         Consumer<AccountQuotas.Reservation> granted = reservation -> {

@@ -243,7 +243,7 @@ public final class DirectGet {
         StreamStore store = stream.store();
         long upTo = request.upToSeq();
         if (request.upToTime() != null) {
-            upTo = store.sequenceAt(GoTime.nanos(request.upToTime()));
+            upTo = store.exactSequenceAt(GoTime.nanos(request.upToTime()));
             if (upTo <= store.state().firstSequence()) {
                 reply.status("404 No Results");
                 return;
