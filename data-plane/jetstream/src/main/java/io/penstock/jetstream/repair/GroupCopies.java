@@ -80,7 +80,10 @@ public final class GroupCopies implements Copies {
             }
             String fetched = name;
             Exception cause = failure;
-            group.loop().execute(() -> done.accept(fetched, cause));
+            group.loop().execute(() -> {
+                boolean stale = cause == null && transfer.freedSinceRepairBegan();
+                done.accept(fetched, stale ? new IOException("segments have made room for a snapshot") : cause);
+            });
         });
     }
 

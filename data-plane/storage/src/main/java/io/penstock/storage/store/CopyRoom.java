@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -38,17 +39,27 @@ final class CopyRoom {
     private final StoreTransfer.Source source;
     private final CheckpointClient client;
     private final Set<Path> thinned;
+    private final AtomicLong freeings;
     private final List<Sparse> sparse = new ArrayList<>();
 
     /** By how much the copy will fill the disk if the sparse segments go. */
     private long growth;
 
-    /** @param thinned receives the directories of the streams that give up a segment */
-    CopyRoom(StoreContext context, StoreTransfer.Source source, CheckpointClient client, Set<Path> thinned) {
+    /**
+     * @param thinned receives the directories of the streams that give up a segment
+     * @param freeings rises before and after files are freed
+     */
+    CopyRoom(
+            StoreContext context,
+            StoreTransfer.Source source,
+            CheckpointClient client,
+            Set<Path> thinned,
+            AtomicLong freeings) {
         this.context = context;
         this.source = source;
         this.client = client;
         this.thinned = thinned;
+        this.freeings = freeings;
     }
 
     <T> T onLoop(Supplier<T> step) throws IOException {
@@ -190,12 +201,19 @@ final class CopyRoom {
             return;
         }
         LocalSegments segments = new LocalSegments(store);
-        Set<Path> files = onLoop(() -> {
-            thinned.add(store.directory);
-            return segments.giveUp(unwanted);
-        });
-        for (Path file : files) {
-            segments.delete(file);
+        // Each attempt lists the segments that earlier ones have freed, and those must not hold up a repair.
+        int step = unwanted.stream().map(Segment::file).anyMatch(context.disk::exists) ? 1 : 0;
+        freeings.addAndGet(step);
+        try {
+            Set<Path> files = onLoop(() -> {
+                thinned.add(store.directory);
+                return segments.giveUp(unwanted);
+            });
+            for (Path file : files) {
+                segments.delete(file);
+            }
+        } finally {
+            freeings.addAndGet(step);
         }
     }
 }

@@ -28,6 +28,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
 /**
@@ -110,6 +111,11 @@ public final class StoreTransfer {
     /** Open streams that have given up segments for a copy. */
     private final Set<Path> thinned = ConcurrentHashMap.newKeySet();
 
+    /** Odd while {@link CopyRoom} frees segments. */
+    private final AtomicLong freeings = new AtomicLong();
+
+    private volatile long freeingsAtRepair;
+
     /** Whether the last copy of all streams did not fit. */
     private volatile boolean lackedRoom;
 
@@ -171,7 +177,7 @@ public final class StoreTransfer {
     /** Looks at all streams, since one may hold the room that another needs. */
     private void makeRoom(Source source, Path incoming) throws IOException {
         CheckpointClient client = new CheckpointClient(source);
-        CopyRoom room = new CopyRoom(context, source, client, thinned);
+        CopyRoom room = new CopyRoom(context, source, client, thinned, freeings);
         Set<Long> deleted = room.onLoop(source::deletedStreams);
         Map<Path, FileStreamStore> stores = new HashMap<>(room.onLoop(directory::openStores));
         stores.keySet().removeIf(this::isDiverged);
@@ -351,6 +357,7 @@ public final class StoreTransfer {
      */
     public String fetchOne(Source source, Purpose purpose, CopyThrottle throttle) throws IOException {
         Path repair = claim(REPAIR);
+        freeingsAtRepair = freeings.get();
         try {
             var attempt =
                     new StreamFetch.Attempt(new CheckpointClient(source), purpose, throttle, 0, new ArrayList<>());
@@ -377,6 +384,14 @@ public final class StoreTransfer {
         } finally {
             release(REPAIR);
         }
+    }
+
+    /**
+     * Whether a snapshot has freed segments since {@link #fetchOne} began. That stream may link to them, so it must be
+     * fetched again. On the loop, in the turn that closes the stream.
+     */
+    public boolean freedSinceRepairBegan() {
+        return freeingsAtRepair % 2 == 1 || freeings.get() != freeingsAtRepair;
     }
 
     /** Gathers the files that a copy does not keep, so that the quarantine need not hold the whole stream. */

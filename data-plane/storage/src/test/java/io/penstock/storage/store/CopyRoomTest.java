@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.DamagedMessageException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.file.FileStreamStore;
 import io.penstock.storage.file.LocalSegments;
@@ -179,6 +180,47 @@ class CopyRoomTest {
 
         assertThat(target.metrics.damagedCount()).isPositive();
         assertThat(target.store.isDamaged(7)).isTrue();
+    }
+
+    @Test
+    void aRepairThatLinksToFreedSegmentsIsStaleAndItsNextTryIsWhole() throws IOException {
+        Replica source = settled(scattered(settled(holding(1500), 1)), 3);
+        Replica target = holding(1000).checkpoint(1);
+        StoreTransfer transfer = target.directory.transfer();
+        transfer.fetchOne(source, StoreTransfer.Purpose.MEND, target.throttle);
+        assertThat(transfer.freedSinceRepairBegan()).isFalse();
+
+        makeRoomOnly(filled(target), source);
+        assertThat(transfer.freedSinceRepairBegan()).isTrue();
+
+        source.onRequest = (_, _) -> {};
+        target.disk.capacity(10L << 20);
+        String name = transfer.fetchOne(source, StoreTransfer.Purpose.MEND, target.throttle);
+        assertThat(fetched(filled(target), new Snapshot(source, true))).isFalse();
+        assertThat(transfer.freedSinceRepairBegan()).isFalse();
+        target.disk.capacity(10L << 20);
+        target.store.close();
+        transfer.installOne(name);
+        target.directory.syncDirectories();
+        target.losePower(new Random(1));
+        target.assertEqualTo(source);
+    }
+
+    @Test
+    void givenUpMessagesAreCountedButNeitherReadNorCopied() throws IOException {
+        Replica source = settled(scattered(settled(holding(1500), 1)), 3);
+        Replica target = filled(holding(1000).checkpoint(1));
+        makeRoomOnly(target, source);
+
+        scattered(target).append(1);
+
+        assertThat(target.store.state().messages()).isEqualTo(1001 / 7);
+        assertThat(target.store.nextSequence(SubjectFilter.of("s.0"), 8)).isEqualTo(14);
+        assertThatThrownBy(() -> target.store.load(14)).isInstanceOf(DamagedMessageException.class);
+        assertThatThrownBy(() -> target.store.exactSequenceAt(target.clock + 14))
+                .isInstanceOf(DamagedMessageException.class);
+        assertThat(source.store.exactSequenceAt(source.clock + 14)).isEqualTo(14);
+        assertThatThrownBy(() -> holding(0).catchUp(target)).isInstanceOf(IOException.class);
     }
 
     @Test
