@@ -172,11 +172,6 @@ public final class StreamMachine implements Checkpointed {
         return from == 0 ? purge(filter, belowSequence, keep) : messages.purgeRange(filter, from, belowSequence - 1);
     }
 
-    /** The last sequence when an object's description was last purged, or 0. No checkpoint has it, so no record may read it. */
-    public long descriptionPurgedAt() {
-        return messages.descriptionPurgedAt;
-    }
-
     /** Removes up to {@link #EXPIRED_PER_TICK} messages that have come to their end by {@code now}. */
     public void expire(long now) {
         MessageExpiry.expire(messages, now, false, EXPIRED_PER_TICK);

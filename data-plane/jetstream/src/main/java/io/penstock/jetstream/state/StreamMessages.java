@@ -47,9 +47,6 @@ final class StreamMessages {
     private final FeatureState features;
     private Map<String, Source> sources = Map.of();
 
-    /** See {@link StreamMachine#descriptionPurgedAt}. */
-    long descriptionPurgedAt;
-
     private StreamConfig config;
     private SubjectTransform transform;
 
@@ -205,7 +202,7 @@ final class StreamMessages {
         if (purged > 0
                 && filter.isLiteral()
                 && ObjectDescription.isDescription(filter.patterns().getFirst())) {
-            descriptionPurgedAt = last;
+            features.descriptionPurgedAt = last;
         }
         boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
         if (skips) {

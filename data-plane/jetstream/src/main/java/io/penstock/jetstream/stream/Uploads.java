@@ -198,7 +198,7 @@ public final class Uploads {
         if (held == null || chunks.containsKey(upload)) {
             return true;
         }
-        if (machine.descriptionPurgedAt() > held.lastSequence() || updates(command, upload)) {
+        if (machine.features().descriptionPurgedAt() > held.lastSequence() || updates(command, upload)) {
             // nats.rs purges the former name's description first, so a refusal would lose the object.
             return false;
         }
