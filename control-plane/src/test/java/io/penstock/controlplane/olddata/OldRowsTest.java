@@ -2,6 +2,7 @@ package io.penstock.controlplane.olddata;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.testkit.ServerProcess;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
@@ -84,13 +85,18 @@ class OldRowsTest {
         admin.setAutoCommit(false);
         run("select from notification_channel");
         CompletableFuture<MigrateResult> migrated = CompletableFuture.supplyAsync(flyway::migrate);
-        while (!migrated.isDone()
-                && column("select mode from pg_locks where not granted").isEmpty()) {
-            Thread.sleep(20);
-        }
+        Await.until(Duration.ofMinutes(1), () -> migrated.isDone() || waitsForALock());
         run("update alert_rule set name = name; update advisor_state set omitted = 0");
         admin.setAutoCommit(true);
         assertThat(migrated.join().success).isTrue();
+    }
+
+    private static boolean waitsForALock() {
+        try {
+            return !column("select mode from pg_locks where not granted").isEmpty();
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     @AfterAll
