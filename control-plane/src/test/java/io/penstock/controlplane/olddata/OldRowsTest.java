@@ -85,7 +85,7 @@ class OldRowsTest {
         admin.setAutoCommit(false);
         run("select from notification_channel");
         CompletableFuture<MigrateResult> migrated = CompletableFuture.supplyAsync(flyway::migrate);
-        Await.until(Duration.ofMinutes(1), () -> migrated.isDone() || waitsForALock());
+        var _ = Await.until(Duration.ofMinutes(1), () -> migrated.isDone() || waitsForALock() ? migrated : null);
         run("update alert_rule set name = name; update advisor_state set omitted = 0");
         admin.setAutoCommit(true);
         assertThat(migrated.join().success).isTrue();
