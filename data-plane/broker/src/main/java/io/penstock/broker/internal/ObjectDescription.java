@@ -20,11 +20,19 @@ public record ObjectDescription(String upload, long chunks, boolean deleted, Str
     /** A header for the bucket's leader: a leaf link has brought this description, and none of its chunks. */
     public static final String UNCHECKED = "Penstock-Unchecked";
 
+    /** A header of a chunk that crossed a leaf link: the SHA-256 of the upload's chunks on that link so far, in URL-safe Base64. */
+    public static final String DIGEST_SO_FAR = "Penstock-Digest";
+
     private static final String CHUNKS = ".C.";
     private static final String DESCRIPTIONS = ".M.";
 
     /** Libraries name an upload with 22 characters. */
     private static final int MAX_ID_LENGTH = 128;
+
+    /** Libraries differ in the alphabet and the padding of Base64. A digest of another kind is not checked. */
+    public boolean hasDigest(String sha256) {
+        return !digest.startsWith("SHA-256=") || digest.replace('+', '-').replace('/', '_').contains(sha256);
+    }
 
     public static boolean isChunk(String subject) {
         return subject.startsWith(CHUNKS, endOfBucket(subject));

@@ -20,7 +20,7 @@ import java.util.SequencedMap;
  *
  * <p>A nats-server answers "no responders" by itself while the link is down or lacks the bucket's interest. nats.go then
  * repeats the chunk late and from a buffer that it has reused, so the number of chunks is right and their content is not.
- * If the edge site then changes links, the description comes alone. It looks like a rename, so the bucket's leader decides.
+ * If the edge site then changes links, the description comes alone. So each chunk carries the digest so far, for the bucket's leader.
  */
 final class LeafUploads {
     private static final byte[] OBJECTS = ObjectDescription.PREFIX.getBytes(StandardCharsets.ISO_8859_1);
@@ -37,6 +37,14 @@ final class LeafUploads {
     private static final class Upload {
         final MessageDigest digest = newDigest();
         long chunks;
+
+        String digestSoFar() {
+            try {
+                return Base64.getUrlEncoder().withoutPadding().encodeToString(((MessageDigest) digest.clone()).digest());
+            } catch (CloneNotSupportedException e) {
+                throw new IllegalStateException(e);
+            }
+        }
     }
 
     private final Lane lane;
@@ -64,10 +72,6 @@ final class LeafUploads {
 
     private PublishFailure add(Envelope chunk) {
         Slice payload = chunk.content().payloadInArray();
-        if (payload.isEmpty()) {
-            // nats.net ends some uploads with an empty chunk that it does not count.
-            return null;
-        }
         Upload upload = open.get(chunk.route());
         if (upload == null) {
             if (open.size() == MAX_UPLOADS) {
@@ -80,8 +84,12 @@ final class LeafUploads {
         }
         open.putLast(chunk.route(), upload);
         upload.digest.update(payload.bytes(), payload.offset(), payload.length());
-        upload.chunks++;
+        // nats.net ends some uploads with an empty chunk that it does not count.
+        upload.chunks += payload.isEmpty() ? 0 : 1;
         lane.spend(payload.length() / BYTES_PER_WORK_UNIT);
+        if (isForHub(chunk)) {
+            chunk.content().setHeaders(HeaderBlock.with(chunk.headers(), ObjectDescription.DIGEST_SO_FAR, upload.digestSoFar()));
+        }
         return null;
     }
 
@@ -106,20 +114,11 @@ final class LeafUploads {
             // A subscriber may have begun to watch a put into the other side's own bucket.
             return isForHub(message) ? PublishFailure.BROKEN_UPLOAD : null;
         }
-        return matches(description.digest(), upload.digest.digest()) ? null : PublishFailure.BROKEN_UPLOAD;
+        return description.hasDigest(upload.digestSoFar()) ? null : PublishFailure.BROKEN_UPLOAD;
     }
 
     private static boolean isForHub(Envelope message) {
         return message.account().streamFor(message.route()) != null;
-    }
-
-    /** Libraries differ in the alphabet and the padding of Base64. A digest of another kind is not checked. */
-    private static boolean matches(String described, byte[] digest) {
-        if (!described.startsWith(ALGORITHM + "=")) {
-            return true;
-        }
-        String expected = Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-        return described.replace('+', '-').replace('/', '_').contains(expected);
     }
 
     private Upload forget(String subject) {

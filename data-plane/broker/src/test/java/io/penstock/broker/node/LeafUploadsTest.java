@@ -116,6 +116,18 @@ class LeafUploadsTest {
         assertThat(bucket.until("SHA-256").contains("Penstock-Unchecked: true")).isEqualTo(marked);
     }
 
+    @ParameterizedTest
+    @CsvSource({"B, true", "OWN, false"})
+    void aChunkForTheHubCarriesTheDigestSoFar(String name, boolean carries) throws Exception {
+        RawClient bucket = hub.client(0, "a", "$O.>");
+        byte[] digest = MessageDigest.getInstance("SHA-256").digest("aabbend".getBytes(UTF_8));
+        String header = "Penstock-Digest: " + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+
+        leaf.send(chunks(name, "aa,bb,end"));
+
+        assertThat(bucket.until("\r\nend").contains(header)).isEqualTo(carries);
+    }
+
     @Test
     void theEndOfAPutIntoTheEdgeSitesOwnBucketPasses() throws Exception {
         assertThat(passes(chunks("OWN", "c") + description("OWN", Base64.getUrlEncoder())))

@@ -39,8 +39,6 @@ public final class FeatureState {
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
 
-    long descriptionPurgedAt;
-
     /** Null in all streams but MQTT queues. */
     private MqttSessionTable mqtt;
 
@@ -49,11 +47,6 @@ public final class FeatureState {
         this.store = store;
         this.remover = remover;
         this.archive = new ArchiveMap(store);
-    }
-
-    /** The last sequence when an object's description was last purged, or 0. No checkpoint has it, so no record may read it. */
-    public long descriptionPurgedAt() {
-        return descriptionPurgedAt;
     }
 
     /** Makes no call through the interface, because the sizes are read for every batch of publishes. */

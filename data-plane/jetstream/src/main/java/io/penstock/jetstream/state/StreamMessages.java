@@ -199,11 +199,6 @@ final class StreamMessages {
             long below = keep == 0 ? belowSequence : store.nextSequence(filter, 1);
             notePurge(filter, first, below <= 0 ? last : below - 1);
         }
-        if (purged > 0
-                && filter.isLiteral()
-                && ObjectDescription.isDescription(filter.patterns().getFirst())) {
-            features.descriptionPurgedAt = last;
-        }
         boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
         if (skips) {
             store.skip(belowSequence - 1, store.state().lastTimestampNanos());

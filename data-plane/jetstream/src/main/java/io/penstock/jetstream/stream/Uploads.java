@@ -52,9 +52,6 @@ public final class Uploads {
     /** For so long, a chunk's refusal is given as the reason why chunks are missing. */
     private static final long CAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** A put sends its description within this time of its last chunk, also when it has to repeat it. */
-    private static final long PUT_NANOS = TimeUnit.MINUTES.toNanos(1);
-
     private static final ApiError UNCHECKED_PUT =
             JsError.STREAM_STORE_FAILED.of("the leaf link broke or changed during the put; put the object again");
 
@@ -185,7 +182,7 @@ public final class Uploads {
         return held == null ? 0 : held.messages();
     }
 
-    /** Whether a description that crossed a leaf link without its chunks is the first one of a recent upload. */
+    /** Whether a description that crossed a leaf link without its chunks cannot be shown to describe them. */
     private boolean endsUncheckedPut(PublishCommand command, ObjectDescription description) {
         byte[] headers = Arrays.copyOfRange(command.record(), command.headersOffset(), command.payloadOffset());
         String upload = description.upload();
@@ -198,23 +195,16 @@ public final class Uploads {
         if (held == null || chunks.containsKey(upload)) {
             return true;
         }
-        if (machine.features().descriptionPurgedAt() > held.lastSequence() || updates(command, upload)) {
-            // nats.rs purges the former name's description first, so a refusal would lose the object.
-            return false;
-        }
         try {
-            return loop.now() - machine.store().timestampOf(held.lastSequence()) < PUT_NANOS
-                    && searchUse(upload, held.lastSequence()) >= 0;
-        } catch (NotCachedException | DamagedMessageException | ReadFailedException _) {
+            // Chunks without a digest came from a client of the cluster, whose order is kept.
+            String sent = Headers.value(machine.store().load(held.lastSequence()).headers(), ObjectDescription.DIGEST_SO_FAR);
+            return sent != null && !description.hasDigest(sent);
+        } catch (NotCachedException _) {
+            // The chunks are archived, so this is a rename or new metadata.
+            return false;
+        } catch (DamagedMessageException | ReadFailedException _) {
             return true;
         }
-    }
-
-    private boolean updates(PublishCommand command, String upload) {
-        SubjectState held = machine.store().subject(command.subject());
-        StoredMessage last = held == null ? null : load(held.lastSequence());
-        ObjectDescription earlier = last == null ? null : ObjectDescription.parse(command.subject(), last.payload());
-        return earlier != null && earlier.upload().equals(upload);
     }
 
     private ApiError refusalOf(ObjectDescription description) {

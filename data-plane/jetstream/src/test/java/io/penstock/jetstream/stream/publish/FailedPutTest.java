@@ -150,23 +150,29 @@ class FailedPutTest {
         assertThat(node.payloads("OBJ_B").contains("earlier")).isEqualTo(renamed);
     }
 
-    @ParameterizedTest
-    @CsvSource({"true", "false"})
-    void aPutWhoseDescriptionCameAloneOnALeafLinkIsRefusedButARenameIsNot(boolean stored) {
+    private JsonNode describeAlone(String name, String nuid, String digest) {
+        String description = "{\"nuid\":\"%s\",\"chunks\":1,\"digest\":\"SHA-256=%s=\"}".formatted(nuid, digest);
+        return node.publish("$O.B.M." + name, description, "Nats-Rollup", "sub", "Penstock-Unchecked", "true");
+    }
+
+    @Test
+    void aDescriptionThatCameAloneOnALeafLinkMustHaveTheDigestOfTheChunks() {
         createWithAnObject("");
-        String[] unchecked = {"Nats-Rollup", "sub", "Penstock-Unchecked", "true"};
-        sendChunks(2);
-        if (stored) {
-            node.loop.runAll();
-        }
+        node.publish("$O.B.C.new", "chunk", "Penstock-Digest", "sent");
+        node.api("STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.M.other\"}");
 
-        JsonNode put = node.publish("$O.B.M.o", description("new", 2), unchecked);
+        assertThat(describeAlone("o", "new", "meant").at("/error/description").asText()).contains("leaf link broke");
+        assertThat(node.payloads("OBJ_B")).containsExactly("earlier", description("old", 1), "chunk");
+        assertThat(describeAlone("o", "new", "sent").has("error")).isFalse();
+    }
 
-        assertThat(put.at("/error/description").asText()).contains("leaf link broke");
+    @Test
+    void aDescriptionThatFollowsItsChunksAtOnceOnAnotherLeafLinkIsCheckedToo() {
+        createWithAnObject("");
+        node.send("$O.B.C.new", acks.subject, CHUNK, "Penstock-Digest", "sent");
+
+        assertThat(describeAlone("o", "new", "meant").at("/error/description").asText()).contains("leaf link broke");
         assertEarlierStays();
-        assertThat(node.publish("$O.B.M.renamed", description("old", 1), unchecked)
-                        .has("error"))
-                .isFalse();
     }
 
     /** nats.rs renames in this order. */
@@ -180,12 +186,6 @@ class FailedPutTest {
 
         assertThat(renamed.has("error")).isFalse();
         assertThat(node.payloads("OBJ_B")).containsExactly("earlier", description("old", 1));
-        sendChunks(1);
-        node.loop.runAll();
-        assertThat(node.publish("$O.B.M.o", description("new", 1), unchecked)
-                        .at("/error/err_code")
-                        .asInt())
-                .isEqualTo(10077);
     }
 
     @Test
