@@ -31,7 +31,8 @@ public record ObjectDescription(String upload, long chunks, boolean deleted, Str
 
     /** Libraries differ in the alphabet and the padding of Base64. A digest of another kind is not checked. */
     public boolean hasDigest(String sha256) {
-        return !digest.startsWith("SHA-256=") || digest.replace('+', '-').replace('/', '_').contains(sha256);
+        return !digest.startsWith("SHA-256=")
+                || digest.replace('+', '-').replace('/', '_').contains(sha256);
     }
 
     public static boolean isChunk(String subject) {

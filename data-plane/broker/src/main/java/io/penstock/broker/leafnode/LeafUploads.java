@@ -40,7 +40,9 @@ final class LeafUploads {
 
         String digestSoFar() {
             try {
-                return Base64.getUrlEncoder().withoutPadding().encodeToString(((MessageDigest) digest.clone()).digest());
+                return Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(((MessageDigest) digest.clone()).digest());
             } catch (CloneNotSupportedException e) {
                 throw new IllegalStateException(e);
             }
@@ -88,7 +90,9 @@ final class LeafUploads {
         upload.chunks += payload.isEmpty() ? 0 : 1;
         lane.spend(payload.length() / BYTES_PER_WORK_UNIT);
         if (isForHub(chunk)) {
-            chunk.content().setHeaders(HeaderBlock.with(chunk.headers(), ObjectDescription.DIGEST_SO_FAR, upload.digestSoFar()));
+            chunk.content()
+                    .setHeaders(
+                            HeaderBlock.with(chunk.headers(), ObjectDescription.DIGEST_SO_FAR, upload.digestSoFar()));
         }
         return null;
     }

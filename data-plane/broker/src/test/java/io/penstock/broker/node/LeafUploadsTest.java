@@ -121,7 +121,8 @@ class LeafUploadsTest {
     void aChunkForTheHubCarriesTheDigestSoFar(String name, boolean carries) throws Exception {
         RawClient bucket = hub.client(0, "a", "$O.>");
         byte[] digest = MessageDigest.getInstance("SHA-256").digest("aabbend".getBytes(UTF_8));
-        String header = "Penstock-Digest: " + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
+        String header =
+                "Penstock-Digest: " + Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
 
         leaf.send(chunks(name, "aa,bb,end"));
 

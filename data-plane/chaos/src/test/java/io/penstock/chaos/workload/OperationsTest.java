@@ -3,6 +3,7 @@ package io.penstock.chaos.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** What a run counts as answered, as answered late and as given up. */
@@ -31,14 +32,13 @@ class OperationsTest {
 
     @Test
     void aGapOfOneClientIsNotHiddenByTheOthers() {
-        AckGap gap = new AckGap();
+        AtomicLong now = new AtomicLong();
+        AckGap gap = new AckGap(now::get);
         gap.acked(1);
-        gap.acked(2);
-        long begin = System.nanoTime();
-        while (System.nanoTime() - begin < 20_000_000) {
+        for (; now.get() < 20; now.addAndGet(5)) {
             gap.acked(2);
         }
-        assertThat(gap.longestOfOneNanos()).isGreaterThanOrEqualTo(20_000_000);
-        assertThat(gap.longestOfOneNanos()).isGreaterThan(gap.longestNanos());
+        assertThat(gap.longestOfOneNanos()).isEqualTo(20);
+        assertThat(gap.longestNanos()).isEqualTo(5);
     }
 }

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.state;
 
-import io.penstock.broker.internal.ObjectDescription;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.cut.Removal;
 import io.penstock.jetstream.state.cut.RemovalLogs;

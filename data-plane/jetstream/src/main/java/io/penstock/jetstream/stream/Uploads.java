@@ -197,7 +197,8 @@ public final class Uploads {
         }
         try {
             // Chunks without a digest came from a client of the cluster, whose order is kept.
-            String sent = Headers.value(machine.store().load(held.lastSequence()).headers(), ObjectDescription.DIGEST_SO_FAR);
+            String sent =
+                    Headers.value(machine.store().load(held.lastSequence()).headers(), ObjectDescription.DIGEST_SO_FAR);
             return sent != null && !description.hasDigest(sent);
         } catch (NotCachedException _) {
             // The chunks are archived, so this is a rename or new metadata.

@@ -161,7 +161,8 @@ class FailedPutTest {
         node.publish("$O.B.C.new", "chunk", "Penstock-Digest", "sent");
         node.api("STREAM.PURGE.OBJ_B", "{\"filter\":\"$O.B.M.other\"}");
 
-        assertThat(describeAlone("o", "new", "meant").at("/error/description").asText()).contains("leaf link broke");
+        assertThat(describeAlone("o", "new", "meant").at("/error/description").asText())
+                .contains("leaf link broke");
         assertThat(node.payloads("OBJ_B")).containsExactly("earlier", description("old", 1), "chunk");
         assertThat(describeAlone("o", "new", "sent").has("error")).isFalse();
     }
@@ -171,7 +172,8 @@ class FailedPutTest {
         createWithAnObject("");
         node.send("$O.B.C.new", acks.subject, CHUNK, "Penstock-Digest", "sent");
 
-        assertThat(describeAlone("o", "new", "meant").at("/error/description").asText()).contains("leaf link broke");
+        assertThat(describeAlone("o", "new", "meant").at("/error/description").asText())
+                .contains("leaf link broke");
         assertEarlierStays();
     }
 
