@@ -28,6 +28,13 @@ export class Tenant {
     return this.page;
   }
 
+  /** Opens a page of the account's organisation. */
+  async gotoOrg(path: string): Promise<Page> {
+    const { organization_id: org } = await this.call<{ organization_id: string }>('GET', `/accounts/${this.account}`);
+    await this.page.goto(`${addresses().console}/orgs/${org}${path}`);
+    return this.page;
+  }
+
   /** A call of the API as this person, for what a test only needs to be there. */
   async call<T>(method: 'GET' | 'POST' | 'PATCH' | 'PUT', path: string, data?: object): Promise<T> {
     const answer = await this.page.request.fetch(`${addresses().api}${path}`, {

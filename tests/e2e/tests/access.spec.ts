@@ -6,7 +6,7 @@ import { confirmByName, expect, test } from '../support/tenants.ts';
 test.describe.configure({ mode: 'serial' });
 
 test('a member is invited, joins, changes role and is removed', async ({ owner, guest }) => {
-  const page = await owner.goto('/members');
+  const page = await owner.gotoOrg('/members');
   await page.getByRole('button', { name: 'Invite member' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('E-mail address').fill(guest.who.email);
@@ -26,7 +26,7 @@ test('a member is invited, joins, changes role and is removed', async ({ owner, 
   await expect(theirs.getByRole('heading', { name: 'Streams', exact: true })).toBeVisible();
   await expect(theirs.getByRole('button', { name: 'Create stream' }).first()).toHaveAttribute('aria-disabled', 'true');
 
-  await owner.goto('/members');
+  await owner.gotoOrg('/members');
   await page.getByRole('button', { name: `Change role of ${guest.who.email}` }).click();
   await page.getByRole('dialog').getByRole('radio', { name: 'Developer' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Change role' }).click();
@@ -42,7 +42,7 @@ test('a member is invited, joins, changes role and is removed', async ({ owner, 
 });
 
 test('a service account gets a token once, calls with it, and is refused once it is revoked', async ({ owner }) => {
-  const page = await owner.goto('/service-accounts');
+  const page = await owner.gotoOrg('/service-accounts');
   await page.getByRole('button', { name: 'Create service account' }).first().click();
   await page.getByRole('dialog').getByLabel('Name').fill('ci');
   await page.getByRole('dialog').getByRole('button', { name: 'Create service account' }).click();

@@ -170,7 +170,7 @@ test('the commands for an own key give a context that connects', async () => {
 });
 
 test("a new token's commands call the API with it", async () => {
-  const page = await tenant.goto('/service-accounts');
+  const page = await tenant.gotoOrg('/service-accounts');
   await page.getByRole('tab', { name: 'My tokens' }).click();
   await press('Create personal token');
   await dialog().getByLabel('Name').fill('pasted');

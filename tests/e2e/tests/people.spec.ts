@@ -29,7 +29,7 @@ test('a colleague invited as viewer joins with one password, signs in again, and
   const me = (await (await theirs.request.get(`${addresses().api}/me`)).json()) as { organizations: unknown[] };
   expect(me.organizations).toHaveLength(1);
 
-  await owner.goto('/audit');
+  await owner.gotoOrg('/audit');
   await expect(page.getByRole('row', { name: `Role viewer given to ${colleague.email}` })).toContainText(
     owner.who.email,
   );

@@ -55,7 +55,7 @@ test('one replica stays possible on purpose', async () => {
 });
 
 test('what the client did is in the audit log', async () => {
-  const page = await newcomer.goto('/audit');
+  const page = await newcomer.gotoOrg('/audit');
   await expect(page.getByRole('row', { name: 'Stream CACHE deleted' })).toContainText('tests');
 });
 

@@ -228,7 +228,7 @@ test('a person changes name, address and password, and the audit log holds it', 
   await expect(page.getByRole('main').getByText("Inès O'Neill (R&D) <b>")).toBeVisible();
   await look(page, 'profile');
 
-  await mover.goto('/audit');
+  await mover.gotoOrg('/audit');
   await expect(page.getByRole('table')).toContainText('password changed');
   await page.getByRole('button', { name: 'Verify log' }).click();
   await expect(dialog).toContainText('The log is intact');

@@ -4,10 +4,10 @@ import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
 
-const A = `/accounts/${IDS.account}`;
+const ORG = `/orgs/${IDS.org}`;
 
 it('invites with a role, and refuses an address that is a member already', async () => {
-  const { state, user } = renderApp(`${A}/members`, freightState());
+  const { state, user } = renderApp(`${ORG}/members`, freightState());
   await user.click(await screen.findByRole('button', { name: 'Invite member' }));
   const dialog = await screen.findByRole('dialog');
   const address = within(dialog).getByLabelText('E-mail addresses');
@@ -22,7 +22,7 @@ it('invites with a role, and refuses an address that is a member already', async
 });
 
 async function pasteInvitees(addresses: string) {
-  const app = renderApp(`${A}/members`, freightState());
+  const app = renderApp(`${ORG}/members`, freightState());
   await app.user.click(await screen.findByRole('button', { name: 'Invite member' }));
   const dialog = within(await screen.findByRole('dialog'));
   const field = dialog.getByLabelText<HTMLTextAreaElement>('E-mail addresses');
@@ -53,7 +53,7 @@ it('keeps the addresses that a refusal left uninvited', async () => {
 });
 
 it('changes a role and removes a member after the typed address', async () => {
-  const { state, user } = renderApp(`${A}/members`, freightState());
+  const { state, user } = renderApp(`${ORG}/members`, freightState());
   await user.click(await screen.findByRole('button', { name: 'Change role of Salome Brandt' }));
   const dialog = await screen.findByRole('dialog');
   await user.click(within(dialog).getByRole('radio', { name: 'Admin' }));
@@ -67,7 +67,7 @@ it('changes a role and removes a member after the typed address', async () => {
 });
 
 it("lists a member's secrets and revokes the ticked ones before the removal", async () => {
-  const { user, api, state } = renderApp(`${A}/members`, freightState());
+  const { user, api, state } = renderApp(`${ORG}/members`, freightState());
   api.answer('POST', /\/actions\/revoke$/);
   api.answer('DELETE', /^\/v1\/tokens\//);
   await user.click(await screen.findByRole('button', { name: 'Remove Ruben Aalto' }));
@@ -89,7 +89,7 @@ it.each([
   ['', 'Remove Ruben Aalto', 'Remove member', 'Revoke all', 'revoke'],
   ['?tab=roles', /^Remove role \w+ of ruben@/, 'Remove role', 'Keep all', 'keep'],
 ])('removes nobody until it is told to revoke or keep their secrets: /members%s', async (tab, opener, act, label, sent) => {
-  const { user, api } = renderApp(`${A}/members${tab}`, freightState());
+  const { user, api } = renderApp(`${ORG}/members${tab}`, freightState());
   await user.click(await screen.findByRole('button', { name: opener }));
   const dialog = within(await screen.findByRole('dialog'));
   const question = within(await dialog.findByRole('radiogroup', { name: /may have 3 secrets/ }));
@@ -107,7 +107,7 @@ it.each([
 });
 
 it('lowers no role until it is told what becomes of the secrets that the new role could not make', async () => {
-  const { user, api } = renderApp(`${A}/members`, freightState());
+  const { user, api } = renderApp(`${ORG}/members`, freightState());
   await user.click(await screen.findByRole('button', { name: 'Change role of Ruben Aalto' }));
   const dialog = within(await screen.findByRole('dialog'));
   await user.click(dialog.getByRole('radio', { name: 'Viewer' }));
@@ -122,7 +122,7 @@ it('lowers no role until it is told what becomes of the secrets that the new rol
 });
 
 it('keeps the only owner, and says why', async () => {
-  const { user, api } = renderApp(`${A}/members`, freightState());
+  const { user, api } = renderApp(`${ORG}/members`, freightState());
   const leave = await screen.findByRole('button', { name: 'Leave Meridian Freight' });
   expect(leave.getAttribute('aria-disabled')).toBe('true');
   await user.click(leave);
@@ -133,7 +133,7 @@ it('keeps the only owner, and says why', async () => {
 it('blocks what the role does not include, and says which right is missing', async () => {
   const state = freightState();
   state.access.permissions = ['members:read', 'streams:read', 'accounts:read'];
-  const { user } = renderApp(`${A}/members`, state);
+  const { user } = renderApp(`${ORG}/members`, state);
   await screen.findByRole('button', { name: 'Invite member' });
   await expect.poll(() => screen.getByRole('button', { name: 'Invite member' }).getAttribute('aria-disabled')).toBe('true');
   await user.hover(screen.getByRole('button', { name: 'Invite member' }));
@@ -141,13 +141,13 @@ it('blocks what the role does not include, and says which right is missing', asy
 });
 
 it('revokes an invitation and sends it again', async () => {
-  const { state, user } = renderApp(`${A}/members?tab=invitations`, freightState());
+  const { state, user } = renderApp(`${ORG}/members?tab=invitations`, freightState());
   await user.click(await screen.findByRole('button', { name: 'Revoke invitation to jonas@meridian-freight.example' }));
   await expect.poll(() => state.access.invitations.find((entry) => entry.email.startsWith('jonas'))?.state).toBe('revoked');
 });
 
 it('gives a service account a role in one project', async () => {
-  const { state, user } = renderApp(`${A}/members?tab=roles`, freightState());
+  const { state, user } = renderApp(`${ORG}/members?tab=roles`, freightState());
   await user.click(await screen.findByRole('button', { name: 'Give role' }));
   const dialog = await screen.findByRole('dialog');
   await within(dialog).findByRole('option', { name: 'grafana, service account' });
