@@ -47,6 +47,12 @@ public final class TrainingLoad {
                 """.formatted(name, subject, replicas, more));
     }
 
+    public static void transferLeader(TrainingEndpoint node) throws IOException {
+        try (TrainingClient client = new TrainingClient(node)) {
+            client.request(API + "STREAM.LEADER.STEPDOWN." + STREAMS.getFirst(), "");
+        }
+    }
+
     public static void round(int number, TrainingEndpoint publishing, TrainingEndpoint subscribing) throws IOException {
         try (TrainingClient publisher = new TrainingClient(publishing);
                 TrainingClient subscriber = new TrainingClient(subscribing)) {
