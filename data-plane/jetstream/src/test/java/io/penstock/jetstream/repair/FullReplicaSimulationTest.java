@@ -1,5 +1,6 @@
 package io.penstock.jetstream.repair;
 
+import org.junit.jupiter.api.Tag;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A follower that is behind and has no free byte gives up segments for a snapshot, and a fault interrupts the copy. */
+@Tag("generated")
 class FullReplicaSimulationTest {
     private static final Path ROOT = Path.of("/js");
 
