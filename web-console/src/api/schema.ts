@@ -6670,7 +6670,7 @@ export interface components {
             /** @description The metadata leader, which runs the balancer. */
             leader: string;
             /** @enum {string} */
-            state: "balanced" | "waiting" | "moving" | "blocked" | "paused";
+            state: "balanced" | "waiting" | "moving" | "blocked" | "paused" | "upgrading";
             /** Format: int64 */
             replace_after_seconds: number;
             nodes: components["schemas"]["BalancerNode"][];

@@ -16,6 +16,7 @@ const STATES: Record<BalancerPlan['state'], { mark: State; text: string }> = {
   moving: { mark: 'work', text: 'Streams keep serving while they move.' },
   blocked: { mark: 'fault', text: 'Part of the plan needs an operator.' },
   paused: { mark: 'held', text: 'Only drains and removals go on. Lost nodes are not replaced.' },
+  upgrading: { mark: 'stale', text: 'The balancer starts once all nodes are upgraded.' },
 };
 
 function Region({ region, plan, first }: { region: string; plan: BalancerPlan; first: boolean }) {

@@ -19,7 +19,7 @@ BalancerPlan:
   required: [leader, state, replace_after_seconds, nodes, moves_running, moves_waiting, moves, obstacles, started]
   properties:
     leader: {type: string, description: 'The metadata leader, which runs the balancer.'}
-    state: {type: string, enum: [balanced, waiting, moving, blocked, paused]}
+    state: {type: string, enum: [balanced, waiting, moving, blocked, paused, upgrading]}
     replace_after_seconds: {type: integer, format: int64}
     nodes: {type: array, items: {$ref: '#/components/schemas/BalancerNode'}}
     moves_running: {type: integer, format: int64}
