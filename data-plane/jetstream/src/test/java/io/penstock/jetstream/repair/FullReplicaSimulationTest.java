@@ -1,6 +1,5 @@
 package io.penstock.jetstream.repair;
 
-import org.junit.jupiter.api.Tag;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A follower that is behind and has no free byte gives up segments for a snapshot, and a fault interrupts the copy. */
