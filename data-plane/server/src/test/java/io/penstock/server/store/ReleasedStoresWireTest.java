@@ -390,7 +390,7 @@ class ReleasedStoresWireTest {
         Message job = next(client, "MOVED_WEST.reader");
         assertThat(client.request(job.getReplyTo(), null, ANSWER)).isNotNull();
         awaitMessage(client, "MOVED_WEST", 2, "job 2");
-        assertThat(ask(client, "ORPHAN", "").at("/error/err_code").asInt()).isEqualTo(10008);
+        assertThat(client.request("ORPHAN", null, ANSWER)).as("a PubAck").isNull();
         assertThat(ask(client, "$JS.API.STREAM.PROMOTE.ORPHAN", "").has("error"))
                 .isFalse();
         assertThat(next(client, "ORPHAN.runner").getData()).asString(UTF_8).isEqualTo("job 2");
