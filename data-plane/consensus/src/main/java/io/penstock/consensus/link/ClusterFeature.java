@@ -5,11 +5,11 @@ package io.penstock.consensus.link;
  * features of a release share one version, and the next release deletes them.
  */
 public enum ClusterFeature {
-    ;
+    /** The records, requests and rules of applying that 0.7.0 added, so that defaults lose and repeat nothing. */
+    SAFE_DEFAULTS(18);
 
     private final int version;
 
-    @SuppressWarnings("UnusedMethod") // Unused while the last release has every feature.
     ClusterFeature(int version) {
         this.version = version;
     }
