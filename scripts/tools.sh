@@ -1,6 +1,6 @@
 # Sourced by ./penstock: what the tests and measurements drive, installed by the ordinary package clients into a cache.
 
-NATS_SERVER_VERSION=v2.15.3
+NATS_SERVER_VERSION=v2.15.4
 NATS_CLI_VERSION=v0.5.0
 NSC_VERSION=v2.16.0
 STRIPE_MOCK_VERSION=v0.208.0
