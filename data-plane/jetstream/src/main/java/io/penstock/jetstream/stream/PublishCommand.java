@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.AnswerBatch.Outcome;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MoveMark;
+import io.penstock.broker.internal.ObjectDescription;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamTrace;
 import io.penstock.broker.routing.ManagementSubjects;
@@ -226,10 +227,16 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         return numbered;
     }
 
-    /** Null unless the message fits only without its {@link AddedHeaders}. */
+    /** Null unless the message fits only without its {@link AddedHeaders}, or without the digest that a leaf link added. */
     private static byte[] trimmedHeaders(int maxMessageBytes, InboundMessage message) {
         long room = (long) maxMessageBytes - message.payloadLength();
-        return room < 0 || message.headersLength() <= room ? null : AddedHeaders.trim(Messages.headers(message), room);
+        if (room < 0 || message.headersLength() <= room) {
+            return null;
+        }
+        byte[] headers = Messages.headers(message);
+        return ObjectDescription.isChunk(message.subject())
+                ? Uploads.withoutDigest(headers)
+                : AddedHeaders.trim(headers, room);
     }
 
     /** Counts the refusal of an MQTT message for which no connection waits. Any thread. */

@@ -9,6 +9,7 @@ import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -21,6 +22,7 @@ import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,9 @@ public final class Uploads {
 
     /** A description with more bytes of headers gets no further one. */
     private static final int MAX_HEADER_BYTES = 4 << 10;
+
+    /** The size of a header block that holds only a leaf link's digest. */
+    private static final int DIGEST_BYTES = 74;
 
     /** A purge looks for its description among so many messages after the last chunk, and reads so many of them. */
     private static final int MAX_SEARCHED = 4_096;
@@ -195,17 +200,32 @@ public final class Uploads {
         if (held == null || chunks.containsKey(upload)) {
             return true;
         }
+        // A description of older chunks is a rename or new metadata.
+        boolean recent = loop.now() - machine.store().timestampOf(held.lastSequence()) <= RECENT_NANOS;
         try {
-            // Chunks without a digest came from a client of the cluster, whose order is kept.
-            String sent =
-                    Headers.value(machine.store().load(held.lastSequence()).headers(), ObjectDescription.DIGEST_SO_FAR);
-            return sent != null && !description.hasDigest(sent);
+            StoredMessage last = machine.store().load(held.lastSequence());
+            String sent = Headers.value(last.headers(), ObjectDescription.DIGEST_SO_FAR);
+            if (sent != null) {
+                return !description.hasDigest(sent);
+            }
+            // A chunk that had room for a digest came from a client of the cluster, whose order is kept.
+            return recent && !fits(last.headers().length + DIGEST_BYTES + last.payload().length);
         } catch (NotCachedException _) {
-            // The chunks are archived, so this is a rename or new metadata.
-            return false;
+            return recent;
         } catch (DamagedMessageException | ReadFailedException _) {
             return true;
         }
+    }
+
+    /** A chunk's headers without its leaf link's digest, or null if they have none. */
+    static byte[] withoutDigest(byte[] headers) {
+        if (Headers.value(headers, ObjectDescription.DIGEST_SO_FAR) == null) {
+            return null;
+        }
+        ByteWriter out = new ByteWriter(headers.length);
+        int kept = HeaderEdits.copyWithout(
+                out, headers, 0, headers.length, List.of(ObjectDescription.DIGEST_SO_FAR + ":"));
+        return kept == 0 ? Headers.NONE : HeaderEdits.endLine(out).toBytes();
     }
 
     private ApiError refusalOf(ObjectDescription description) {

@@ -177,6 +177,17 @@ class FailedPutTest {
         assertEarlierStays();
     }
 
+    @Test
+    void aChunkOfTheLargestSizeIsStoredWithoutItsLinksDigest() {
+        createWithAnObject(",\"max_msg_size\":" + CHUNK.length());
+
+        assertThat(node.publish("$O.B.C.new", CHUNK, "Penstock-Digest", "sent").has("error"))
+                .isFalse();
+        assertThat(describeAlone("o", "new", "meant").at("/error/description").asText())
+                .contains("leaf link broke");
+        assertThat(describe(1).has("error")).isFalse();
+    }
+
     /** nats.rs renames in this order. */
     @Test
     void aRenameOverALeafLinkMayPurgeTheFormerNameFirst() {
