@@ -48,8 +48,25 @@ public sealed interface HoldAck {
         }
     }
 
+    /** Somebody on that node listens, but none got the message. A subscriber on another node may have it. */
+    record Withheld() implements HoldAck {
+        private static final String TEXT = "-HOLD WITHHELD";
+
+        @Override
+        public long generation() {
+            return 0;
+        }
+
+        public static byte[] body() {
+            return TEXT.getBytes(ISO_8859_1);
+        }
+    }
+
     /** Returns null for any other text. */
     static HoldAck parse(String text) {
+        if (text.equals(Withheld.TEXT)) {
+            return new Withheld();
+        }
         String[] words = text.split(" ", 5);
         try {
             if (words.length == 4 && words[0].equals("+HOLD")) {

@@ -47,13 +47,11 @@ public final class AbandonedPulls {
                 TimeUnit.SECONDS);
     }
 
-    /** Takes a message that reached nobody here. That of an exporter or an edge site names a consumer that is not this account's. */
+    /** Takes a message that reached nobody here. */
     void returnIfLost(Envelope message) {
         if (!replies.isEmpty()
                 && message.isRemote()
-                && AuthorityRules.isAck(message.replySlice())
-                && !message.hasUntrustedReply()
-                && message.leafCluster().isEmpty()
+                && AuthorityRules.isOwnDelivery(message)
                 && replies.containsKey(message.route())
                 && !message.account().hasInterest(message.route())) {
             message.account()

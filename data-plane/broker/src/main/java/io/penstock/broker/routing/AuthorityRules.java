@@ -22,6 +22,7 @@ import java.util.Arrays;
  */
 public final class AuthorityRules {
     private static final byte[][] ACKS = prefixes("$JS.ACK.", "$JS.FC.", "$JS.SNAPSHOT.ACK.");
+    private static final byte[][] DELIVERY_ACKS = prefixes("$JS.ACK.");
     private static final byte[][] REQUESTS = prefixes(
             "$JS.API.",
             "$JS.*.API.",
@@ -223,6 +224,13 @@ public final class AuthorityRules {
     /** Whether the subject acknowledges a delivery, flow control or a snapshot's chunk. Only servers name it as a reply. */
     public static boolean isAck(Slice subject) {
         return matches(ACKS, subject);
+    }
+
+    /** Whether a consumer of this account delivers the message, and not one of an exporter or an edge site. */
+    static boolean isOwnDelivery(Envelope message) {
+        return matches(DELIVERY_ACKS, message.replySlice())
+                && !message.hasUntrustedReply()
+                && message.leafCluster().isEmpty();
     }
 
     /** Whether the subject is a request to JetStream or to a system service. */

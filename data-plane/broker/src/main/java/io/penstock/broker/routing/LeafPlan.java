@@ -28,7 +28,11 @@ final class LeafPlan {
      */
     record Link(LeafEndpoint endpoint, Slice subject, byte[] cluster, boolean plain, InboxGuard guard) {
         boolean admits(Envelope message) {
-            return guard == null || guard.admits(message);
+            boolean admitted = guard == null || guard.admits(message);
+            if (!admitted) {
+                message.withhold();
+            }
+            return admitted;
         }
 
         boolean isOriginOf(Envelope message) {

@@ -3,6 +3,7 @@ package io.penstock.broker.routing;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.internal.Authority;
+import io.penstock.broker.internal.HoldAck;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.pull.InboxPulls;
@@ -148,7 +149,13 @@ public final class Router {
         if (republished ? leaders.takesRepublished(message, plan) : leaders.takes(message, plan)) {
             return 1;
         }
+        int withheldBefore = withheld;
         int receivers = imported + deliverAll(message, plan);
+        if (receivers == 0 && withheld != withheldBefore && AuthorityRules.isOwnDelivery(message)) {
+            message.account()
+                    .internalClient(ConnectionKind.ACCOUNT)
+                    .publish(Authority.COMMAND, message.reply(), null, new byte[0], HoldAck.Withheld.body());
+        }
         if (receivers == 0 && message.held() != null) {
             message.held().returnIfLost(message);
         } else if (receivers == 0) {

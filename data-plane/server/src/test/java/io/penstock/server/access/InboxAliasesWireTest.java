@@ -154,6 +154,28 @@ class InboxAliasesWireTest {
         reader.close();
     }
 
+    @ParameterizedTest
+    @CsvSource({"e0", "e1", "w", "edge-other"})
+    void aUserWhoMayNotReadAConsumerDoesNotUseUpItsDeliveries(String othersNode) throws Exception {
+        String inbox = nextInbox();
+        Connection other = user(othersNode, "other");
+        assertThat(echo(other, other.subscribe(inbox), inbox, "ready")).isEqualTo("ready");
+        String name = "c" + inboxes;
+        backend.consumer("S", name, "'deliver_subject':'" + inbox + "','max_deliver':1,'ack_wait':1000000000");
+        TestingSites.await(
+                "a second delivery",
+                () -> backend.ask("CONSUMER.INFO.S." + name, "")
+                                .at("/delivered/consumer_seq")
+                                .asInt()
+                        > 1);
+
+        Connection reader = user("e1", "reader");
+
+        assertThat(reader.subscribe(inbox).nextMessage(PATIENCE).getSubject()).isEqualTo("s");
+        other.close();
+        reader.close();
+    }
+
     @Test
     void aUserGetsHeartbeatsAndTheStatusOfNoResponders() throws Exception {
         Connection other = user("e1", "other");

@@ -265,6 +265,9 @@ public final class AckProcessor {
             }
             return;
         }
+        if (said instanceof HoldAck.Withheld && !isDelayed(entry) && ack.deliveries() == entry.deliveries()) {
+            note(entry, State.WITHHELD);
+        }
         long hold = progress.features().holdNanos();
         if (said == null || hold == 0 || !progress.isCurrent(said.generation()) || isDelayed(entry)) {
             return;
@@ -278,6 +281,7 @@ public final class AckProcessor {
                     defer(entry, RETURN_DELAY_NANOS, stage == Stage.BEGUN ? State.RETURNED : State.PREFETCHED);
                 }
             }
+            case HoldAck.Withheld _ -> {}
             case HoldAck.Progress(var _, long age, long bound) -> {
                 long wait = update.waitOf(entry);
                 long since = Onlookers.mayHold(progress) ? Math.max(heldSince(entry), now - age) : now - age;
@@ -350,7 +354,7 @@ public final class AckProcessor {
 
     /** Whether a message waits for the delay of a nak that this leader got. */
     public boolean isDelayed(PendingSet.Entry entry) {
-        return deferrals.state(entry.streamSequence()) != State.IN_FLIGHT;
+        return !deferrals.state(entry.streamSequence()).isInFlight();
     }
 
     private void term(PendingSet.Entry entry, String reason) {

@@ -15,7 +15,9 @@ final class Deferrals {
         /** The node gave back a message that was behind an unanswered one. */
         PREFETCHED,
         /** The message never reached a worker. */
-        UNSENT;
+        UNSENT,
+        /** A node kept the message from its subscribers. It stays in flight, because another node's may have it. */
+        WITHHELD;
 
         static State of(Stage stage) {
             return switch (stage) {
@@ -25,8 +27,12 @@ final class Deferrals {
             };
         }
 
+        boolean isInFlight() {
+            return this == IN_FLIGHT || this == WITHHELD;
+        }
+
         boolean isReturned() {
-            return this != IN_FLIGHT && this != NAKED;
+            return !isInFlight() && this != NAKED;
         }
     }
 

@@ -46,6 +46,7 @@ final class LastDeliveries {
                 && switch (deferrals.state(entry.streamSequence())) {
                     case NAKED, RETURNED -> true;
                     case UNSENT -> false;
+                    case WITHHELD -> progress.features().hasDeadLetters();
                     case PREFETCHED -> !maySpare(entry);
                     case IN_FLIGHT -> !(progress.features().holds() && maySpare(entry) && inherited.test(entry));
                 };
