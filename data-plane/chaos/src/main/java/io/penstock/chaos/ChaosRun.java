@@ -10,8 +10,10 @@ import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
 import io.penstock.chaos.host.Terms;
 import io.penstock.chaos.workload.ArchiveLoad;
+import io.penstock.chaos.workload.CutOffReads;
 import io.penstock.chaos.workload.FullAccount;
 import io.penstock.chaos.workload.Neighbour;
+import io.penstock.chaos.workload.Republishing;
 import io.penstock.chaos.workload.SmallStreams;
 import io.penstock.chaos.workload.Workload;
 import io.penstock.testkit.StrictBroker;
@@ -75,7 +77,8 @@ final class ChaosRun {
             Neighbour neighbour = new Neighbour(cluster, workload, violations);
             FullAccount full = new FullAccount(cluster, violations);
             SmallStreams small = new SmallStreams(cluster, smallStreams, seed, violations);
-            prepareTogether(List.of(workload::prepare, neighbour::prepare, full::prepare));
+            Republishing republishing = new Republishing(cluster, violations);
+            prepareTogether(List.of(workload::prepare, neighbour::prepare, full::prepare, republishing::prepare));
             prepare(executable, small::prepare);
             Optional<ArchiveLoad> archived =
                     Optional.ofNullable(store).map(s3 -> new ArchiveLoad(cluster, s3, seed, violations));
@@ -84,6 +87,7 @@ final class ChaosRun {
                 neighbour.start();
                 full.start();
                 small.start();
+                republishing.start();
                 archived.ifPresent(ArchiveLoad::start);
                 workload.start();
                 workload.gap().restart();
@@ -104,15 +108,18 @@ final class ChaosRun {
                 neighbour.stop();
                 full.stop();
                 small.stop();
+                republishing.stop();
                 archived.ifPresent(ArchiveLoad::stop);
                 // The neighbours first: the workload's check makes other nodes lead.
                 check(neighbour::check, violations);
                 check(full::check, violations);
+                check(republishing::check, violations);
                 check(workload::check, violations);
                 check(small::check, violations);
                 if (archived.isPresent()) {
                     check(archived.get()::check, violations);
                 }
+                check(() -> CutOffReads.check(cluster, random.nextInt(3), violations), violations);
                 terms.check(violations);
                 cluster.checkCrashes(fault.explainedErrors(), violations);
                 return new RunReport(
