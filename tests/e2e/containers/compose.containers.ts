@@ -39,7 +39,7 @@ test("the guide's stream survives a stopped node and a new start, in three zones
     expect(varz).toMatchObject({ server_name: `node-${zone}`, tags: [`az:${zone}`] });
     const nats = ['nats', '--no-context', '--timeout', '20s', '--server', `127.0.0.1:${String(4222 + index)}`];
     expect(JSON.parse(run([...nats, 'stream', 'info', 'ORDERS', '--json']))).toMatchObject({
-      config: { num_replicas: 3 },
+      cluster: { replicas: [{}, {}] },
       state: { messages: 2 },
     });
   }

@@ -93,7 +93,8 @@ test('a client that names no number of replicas gets the minimum of the project,
   const replicasOfNew = async () => {
     const made = await client.request('$JS.API.STREAM.CREATE.PLAIN', JSON.stringify({ name: 'PLAIN' }), { timeout: 30_000 });
     await client.request('$JS.API.STREAM.DELETE.PLAIN', '', { timeout: 30_000 });
-    return String(made.json<{ config?: { num_replicas: number } }>().config?.num_replicas ?? made.string());
+    const { cluster } = made.json<{ cluster?: { replicas?: unknown[] } }>();
+    return cluster ? String((cluster.replicas?.length ?? 0) + 1) : made.string();
   };
   expect(await replicasOfNew()).toBe('3');
   try {

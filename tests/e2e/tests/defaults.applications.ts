@@ -31,8 +31,8 @@ async function expectFinished({ login, nodes }: Account): Promise<void> {
   const connection = await connect({ servers: login.NATS_URL, authenticator });
   try {
     const manager = await jetstreamManager(connection);
-    for await (const { config } of manager.streams.list()) {
-      expect(config.num_replicas, config.name).toBe(nodes.length);
+    for await (const { config, cluster } of manager.streams.list()) {
+      expect((cluster?.replicas?.length ?? 0) + 1, config.name).toBe(nodes.length);
       const unfinished = async () =>
         (await manager.consumers.list(config.name).next()).filter(
           (info) => info.config.durable_name && info.num_pending + info.num_ack_pending > 0,

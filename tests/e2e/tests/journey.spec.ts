@@ -129,7 +129,7 @@ test('5. creates a stream in the console, sees it in the CLI', async () => {
 test('5. creates a stream in the CLI, sees it in the console', async () => {
   const added = await nats(addresses().client, creds, 'stream', 'add', 'EVENTS', '--subjects', 'events.*', '--defaults');
   expect(added.code, added.output).toBe(0);
-  expect(JSON.parse((await nats(addresses().client, creds, 'stream', 'info', 'EVENTS', '--json')).output)).toMatchObject({ config: { num_replicas: 3 } });
+  expect(JSON.parse((await nats(addresses().client, creds, 'stream', 'info', 'EVENTS', '--json')).output)).toMatchObject({ config: { num_replicas: 1 }, cluster: { replicas: [{}, {}] } });
   await page.goto(`${addresses().console}/accounts/${account}/streams`);
   await expect(page.getByRole('link', { name: 'EVENTS' })).toBeVisible();
   await expect(page.getByRole('link', { name: 'ORDERS' })).toBeVisible();

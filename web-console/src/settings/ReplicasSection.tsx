@@ -14,7 +14,7 @@ import { noteDone } from '../ui/done-notes';
 function effectOf(minimum: number): string {
   return minimum === 1
     ? 'A NATS client that asks for one replica gets one, and most clients do unless they are told otherwise.'
-    : `A NATS client that asks for fewer gets ${minimum}. One replica stays possible by choosing it in a form here. Tools that compare, such as terraform-provider-jetstream, must declare ${minimum}, or they may replace a bucket and lose its data.`;
+    : `A NATS client that asks for fewer gets ${minimum}. One replica stays possible by choosing it in a form here.`;
 }
 
 /** The fewest replicas of new streams and buckets, which is a setting of the project. */

@@ -219,7 +219,7 @@ public final class JsApi implements ApiHandler {
         if (request.create()) {
             fields.put("did_create", true);
         }
-        LateReply.repeatIfUnheard(call, () -> Responder.encode(type, fields));
+        LateReply.repeatIfUnheard(call, () -> Responder.encode(type, Responder.asAsked(call, fields)));
         Responder.ok(call, type, fields);
         account.advisories().stream(
                 request.create() ? "CREATED" : "UPDATED", assignment.stream(), request.create() ? "create" : "modify");

@@ -4,6 +4,7 @@ import static io.penstock.jetstream.config.MetadataFlag.LEADER_READS;
 import static io.penstock.jetstream.config.MetadataFlag.SINGLE_REPLICA;
 
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.state.source.ShownReplicas;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.PersistMode;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -42,6 +43,14 @@ public final class ReplicaCount {
                 && wanted < existing.numReplicas()
                 && !SINGLE_REPLICA.isSet(asked)
                 && (declared == DeclaredReplicas.UNKNOWN ? mayRaise(limits) : declared == Math.max(1, wanted));
+    }
+
+    /** Whether a client's update only repeats the number that it read, and so must not take replicas away. */
+    public static boolean sendsBack(StreamConfig before, StreamConfig asked) {
+        return asked.numReplicas() > 0
+                && asked.numReplicas() == ShownReplicas.of(before)
+                && asked.numReplicas() < before.numReplicas()
+                && (!SINGLE_REPLICA.isSet(asked) || SINGLE_REPLICA.isSet(before));
     }
 
     /**

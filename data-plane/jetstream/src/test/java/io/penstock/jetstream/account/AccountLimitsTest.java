@@ -81,7 +81,7 @@ class AccountLimitsTest {
     private int replicas(String request, String body) {
         JsonNode answer = cluster.api(request, body);
         assertThat(error(answer)).as(String.valueOf(answer)).isZero();
-        return answer.at("/config/num_replicas").asInt();
+        return answer.at("/cluster/replicas").size() + 1;
     }
 
     private static JetStreamLimits counts(int streams, int consumers) {

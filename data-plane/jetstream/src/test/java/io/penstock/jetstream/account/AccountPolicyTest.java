@@ -5,9 +5,12 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.jetstream.TestingMembers;
 import io.penstock.jetstream.TestingMessage;
 import io.penstock.jetstream.TestingSimNode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -27,9 +30,59 @@ class AccountPolicyTest {
     private static int replicas(TestingMembers cluster, JsonNode answer) {
         assertThat(error(answer)).as(String.valueOf(answer)).isZero();
         cluster.nodes.run(5 * SECOND);
-        return cluster.info(answer.at("/config/name").asText())
-                .at("/config/num_replicas")
-                .asInt();
+        JsonNode info = cluster.info(answer.at("/config/name").asText());
+        return info.at("/cluster/replicas").size() + 1;
+    }
+
+    private static JsonNode manage(TestingMembers cluster, String subject, String body) {
+        List<TestingSimNode.Message> answers = new ArrayList<>();
+        InternalClient client = cluster.router.client("outside");
+        var inbox = client.subscribe(TestingMessage.MANAGEMENT_INBOX, m -> answers.add(TestingSimNode.Message.of(m)));
+        client.publish(
+                "$JS.API." + subject,
+                TestingMessage.MANAGEMENT_INBOX,
+                new byte[0],
+                body.getBytes(StandardCharsets.UTF_8));
+        cluster.nodes.run(5 * SECOND);
+        inbox.close();
+        return TestingSimNode.json(answers.getFirst());
+    }
+
+    private static void assertShown(TestingMembers c, JsonNode answer, int shown) {
+        assertThat(replicas(c, answer)).isEqualTo(3);
+        assertThat(List.of(
+                        answer,
+                        c.info("S"),
+                        c.api("STREAM.INFO.S", "{\"subjects_filter\":\">\"}"),
+                        c.api("STREAM.LIST", "").at("/streams/0")))
+                .allSatisfy(info -> {
+                    assertThat(info.at("/config/num_replicas").asInt()).isEqualTo(shown);
+                    assertThat(info.toString()).doesNotContain("_nats.replicas");
+                });
+        assertThat(List.of(
+                        manage(c, "STREAM.INFO.S", ""),
+                        manage(c, "STREAM.LIST", "").at("/streams/0")))
+                .map(info -> info.at("/config/num_replicas").asInt())
+                .containsOnly(3);
+    }
+
+    @Test
+    void aClientReadsTheReplicasThatItDeclaredAndTheControlPlaneTheRealOnes() {
+        TestingMembers c = cluster();
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(3, true));
+        assertShown(c, c.create("S", 0, ""), 1);
+        assertShown(c, c.create("S", 1, ""), 1);
+        assertShown(c, c.update("S", 2, "S.>", ""), 2);
+        assertShown(c, c.update("S", 3, "S.>", ""), 3);
+        assertShown(c, c.update("S", 1, "S.>", ""), 1);
+        String edit = "{\"name\":\"S\",\"subjects\":[\"S.>\"],\"num_replicas\":3,\"max_msgs\":9}";
+        assertThat(error(manage(c, "STREAM.UPDATE.S", edit))).isZero();
+        assertShown(c, c.info("S"), 1);
+
+        // A tool that edits what it has read takes no replicas away.
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(1, true));
+        assertShown(c, c.update("S", 1, "S.>", "\"max_msgs\":5"), 1);
+        assertThat(replicas(c, c.update("S", 1, "S.>", SINGLE))).isEqualTo(1);
     }
 
     @Test
@@ -38,7 +91,6 @@ class AccountPolicyTest {
         c.create("OLD", 1, "");
         c.limit(TestingSimNode.UNLIMITED.withPolicy(3, true));
 
-        assertThat(c.create("NEW", 1, "").at("/config/num_replicas").asInt()).isEqualTo(3);
         assertThat(replicas(c, c.create("NEW", 1, ""))).isEqualTo(3);
         assertThat(replicas(c, c.update("NEW", 1, "NEW.>", "\"max_msgs\":5"))).isEqualTo(3);
         assertThat(replicas(c, c.update("NEW", 0, "NEW.>", ""))).isEqualTo(3);

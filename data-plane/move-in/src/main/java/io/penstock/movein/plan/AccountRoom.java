@@ -62,7 +62,7 @@ final class AccountRoom {
     }
 
     private static int replicasOf(JsonNode stream) {
-        return stream.at("/config/num_replicas").asInt(1);
+        return StreamConfigs.replicas(stream);
     }
 
     /** The first number from {@code wanted} on that the account has limits for; 0 if there is none. */

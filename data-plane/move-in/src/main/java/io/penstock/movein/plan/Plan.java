@@ -38,9 +38,7 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
                         consumersOf(origin, StreamConfigs.name(info)).stream()
                                 .filter(one -> ConsumerMove.moves(one, StreamConfigs.isQueue(info)))
                                 .toList(),
-                        choice.replicas > 0
-                                ? choice.replicas
-                                : info.at("/config/num_replicas").asInt(1)))
+                        choice.replicas > 0 ? choice.replicas : StreamConfigs.replicas(info)))
                 .sorted(Comparator.comparing((StreamMove move) -> !Marks.isStopped(move.origin()))
                         .thenComparing(StreamMove::name))
                 .toList();

@@ -158,6 +158,15 @@ public final class StreamConfigs {
         return config;
     }
 
+    /** The replicas that a stream has. Penstock's configuration shows those that were asked for, which may be fewer. */
+    static int replicas(JsonNode stream) {
+        JsonNode cluster = stream.path("cluster");
+        boolean settled = !cluster.path("leader").asText().isEmpty() && !cluster.has("desired");
+        return Math.max(
+                stream.at("/config/num_replicas").asInt(1),
+                settled ? cluster.path("replicas").size() + 1 : 1);
+    }
+
     /** The configuration with which the target takes the writes. */
     public static ObjectNode atTarget(JsonNode origin, int replicas) {
         ObjectNode config = resumed(origin).put("num_replicas", replicas);

@@ -3,6 +3,7 @@ package io.penstock.movein.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.movein.TestingJson;
 import java.time.Instant;
@@ -83,5 +84,15 @@ class StreamConfigsTest {
         assertThat(List.of(stream("'allow_msg_counter':true"), stream("'allow_msg_counter':false")))
                 .map(origin -> new StreamMove(origin, origin, List.of(), 1).method())
                 .containsExactly(StreamMove.Method.BACKUP, StreamMove.Method.MIRROR);
+    }
+
+    @Test
+    void countsTheReplicasThatAnAccountsMinimumAdded() throws Exception {
+        String info = """
+                {"config":{"num_replicas":1},"cluster":{"leader":"%s","replicas":[{},{}]}}""";
+        assertThat(StreamConfigs.replicas(new ObjectMapper().readTree(info.formatted("a"))))
+                .isEqualTo(3);
+        assertThat(StreamConfigs.replicas(new ObjectMapper().readTree(info.formatted(""))))
+                .isEqualTo(1);
     }
 }

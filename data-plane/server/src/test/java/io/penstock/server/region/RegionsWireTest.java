@@ -282,7 +282,8 @@ class RegionsWireTest {
         for (String verb : List.of("CREATE", "UPDATE")) {
             JsonNode declared = inWest.require("STREAM." + verb + ".JOBS", "{'name':'JOBS'," + settings + "}");
             assertThat(declared.at("/config/name").asText()).isEqualTo("JOBS");
-            assertThat(declared.at("/config/num_replicas").asInt()).isEqualTo(3);
+            assertThat(declared.at("/config/num_replicas").asInt()).isEqualTo(1);
+            assertThat(declared.at("/cluster/replicas")).hasSize(2);
         }
         Message job = worker.next(TestingSites.PATIENCE);
         assertThat(TestingClient.text(job)).isEqualTo("2");

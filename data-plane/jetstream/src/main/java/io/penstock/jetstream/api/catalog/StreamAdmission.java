@@ -87,7 +87,7 @@ public final class StreamAdmission {
                     assignments == null ? 1 : assignments.nodes(),
                     account.host().options().maxStorage());
         }
-        StreamConfig wanted = AccountPolicy.create(account, existing, ManagedFields.keep(existing, asked));
+        StreamConfig wanted = AccountPolicy.create(call, existing, ManagedFields.keep(existing, asked));
         ArchiveChecks.check(account, wanted, existing);
         StreamConfig checked = rules(account, wanted, request.pedantic()).check(wanted, existing, ListRules.REQUEST);
         if (existing == null) {

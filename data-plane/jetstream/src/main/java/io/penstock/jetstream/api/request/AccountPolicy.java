@@ -13,6 +13,7 @@ import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.PromotionNote;
+import io.penstock.jetstream.state.source.ShownReplicas;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
@@ -29,7 +30,8 @@ public final class AccountPolicy {
      *
      * @param existing the stream of that name, or null
      */
-    public static StreamConfig create(HostedAccount account, StreamConfig existing, StreamConfig asked) {
+    public static StreamConfig create(ApiCall call, StreamConfig existing, StreamConfig asked) {
+        HostedAccount account = call.account();
         MetadataFlag.check(asked);
         StreamConfig sized = existing != null && ReplicaCount.repeats(account.limits(), existing, asked)
                 ? asked.toBuilder().numReplicas(existing.numReplicas()).build()
@@ -40,9 +42,10 @@ public final class AccountPolicy {
                 config = flag.inherit(existing, config);
             }
             config = MetadataFlag.inherit(RestoredStream.RESTORED_FROM, existing, config);
+            config = ShownReplicas.set(config, ShownReplicas.of(existing));
             return DeclaredReplicas.set(withArchive(existing, config), DeclaredReplicas.of(existing));
         }
-        return withDeclared(account, config, Math.max(1, asked.numReplicas()));
+        return withDeclared(account, withShown(call, config, asked), Math.max(1, asked.numReplicas()));
     }
 
     /**
@@ -54,7 +57,10 @@ public final class AccountPolicy {
         Trash.checkNew(call, account.streamConfig(given.name()), given);
         // A backup has the raised number, so only its own record counts.
         int declared = given.numReplicas() <= 1 ? 1 : DeclaredReplicas.of(given);
-        StreamConfig config = withDeclared(account, create(account, null, given), declared);
+        StreamConfig config = withDeclared(account, create(call, null, given), declared);
+        if (ShownReplicas.of(given) != ShownReplicas.NONE && (call.trusted() || given.numReplicas() > 1)) {
+            config = ShownReplicas.set(config, ShownReplicas.of(given));
+        }
         if (!call.management()) {
             checkFormerName(account, config);
             return config;
@@ -97,7 +103,12 @@ public final class AccountPolicy {
         Trash.checkFound(call, before);
         Trash.checkUnmarked(call, asked);
         MetadataFlag.check(asked);
-        StreamConfig config = DeletionProtection.keep(call, before, withReplicas(call.account(), before, asked));
+        boolean ofClient = !call.trusted() && !Promotion.isMadeBy(before, asked);
+        StreamConfig sized = ofClient && ReplicaCount.sendsBack(before, asked)
+                ? asked.toBuilder().numReplicas(before.numReplicas()).build()
+                : withReplicas(call.account(), before, asked);
+        StreamConfig config = DeletionProtection.keep(call, before, sized);
+        config = ofClient ? withShown(call, config, asked) : MetadataFlag.inherit(ShownReplicas.KEY, before, config);
         // An application that declares its stream at each start does not know what was set in the console.
         if (DeletionProtection.managed(call)
                 && !call.management()
@@ -112,13 +123,21 @@ public final class AccountPolicy {
                 : keepingPromotion(call.account(), before, config);
     }
 
-    /** A failover mirror gets no record, because it will serve the clients that declared its origin. */
     private static StreamConfig withDeclared(HostedAccount account, StreamConfig config, int declared) {
-        boolean noted = account.host().assignments() != null
+        return DeclaredReplicas.set(config, isNoted(account, config) ? declared : DeclaredReplicas.UNKNOWN);
+    }
+
+    private static StreamConfig withShown(ApiCall call, StreamConfig config, StreamConfig asked) {
+        boolean noted = !call.trusted() && isNoted(call.account(), config);
+        return ShownReplicas.set(config, noted ? Math.max(1, asked.numReplicas()) : ShownReplicas.NONE);
+    }
+
+    /** A failover mirror gets no record, because it will serve the clients that declared its origin. */
+    private static boolean isNoted(HostedAccount account, StreamConfig config) {
+        return account.host().assignments() != null
                 && ReplicaCount.mayRaise(account.limits())
                 && !StreamRole.of(config).isStandby()
                 && !MqttStreams.isMqtt(config.name());
-        return DeclaredReplicas.set(config, noted ? declared : DeclaredReplicas.UNKNOWN);
     }
 
     private static StreamConfig withArchive(StreamConfig existing, StreamConfig asked) {

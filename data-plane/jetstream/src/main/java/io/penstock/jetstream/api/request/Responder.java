@@ -5,6 +5,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.ShownReplicas;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -24,11 +25,20 @@ public final class Responder {
     private Responder() {}
 
     public static void ok(ApiCall call, String type, ObjectNode fields) {
-        send(call, null, answer(type, null, type.startsWith("stream_") ? asAsked(call, fields) : fields));
+        // A backup keeps the stream's real configuration.
+        boolean shown = type.startsWith("stream_") && !type.equals("stream_snapshot_response");
+        send(call, null, answer(type, null, shown ? asAsked(call, fields) : fields));
     }
 
-    /** Shows a stream under the former name that the client used. Clients derive subjects and bucket names from it. */
+    /**
+     * Shows a client a stream, or a list of them, with the replicas that it declared and under the former name that it used.
+     * Clients derive subjects and bucket names from that name.
+     */
     public static ObjectNode asAsked(ApiCall call, ObjectNode info) {
+        if (!call.trusted()) {
+            ShownReplicas.showTo(info);
+            info.path("streams").forEach(ShownReplicas::showTo);
+        }
         if (!call.formerName().isEmpty() && info.has("created") && info.get("config") instanceof ObjectNode config) {
             config.put("name", call.formerName());
         }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state.cut;
 
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.ShownReplicas;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -64,9 +65,10 @@ public final class CutConfig {
                 .build();
     }
 
-    /** The server's keys belong to the place, except for the list of managed fields. */
+    /** The server's keys belong to the place, except for the list of managed fields and the replicas that clients see. */
     public static boolean followsOrigin(String key) {
         return key.equals(WorkerSettings.MANAGED_FIELDS_KEY)
+                || key.equals(ShownReplicas.KEY)
                 || !(key.startsWith("penstock.") || key.startsWith("_nats."));
     }
 
