@@ -13,8 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * Whether a replica is close enough to its leader to answer reads. A follower finds out by asking the leader for its
- * commit index again and again, and applying that much. Without a majority in reach it cannot know better than it did,
- * and goes on as it was. Owned by the loop.
+ * commit index again and again, and applying that much. Without a majority in reach it stays {@link #current}, but
+ * only for the readers that accept an old value. Owned by the loop.
  */
 public final class Freshness {
     private static final long PAUSE_NANOS = 2_000_000_000L;
@@ -22,8 +22,8 @@ public final class Freshness {
     /** The pause of a follower that waits to answer reads. */
     private static final long SHORT_PAUSE_NANOS = 100_000_000L;
 
-    /** A follower that has not caught up with the leader for so long answers no reads. */
-    private static final long MOST_BEHIND_NANOS = 10_000_000_000L;
+    /** A follower that has not caught up with the leader for so long answers no ordinary reads. */
+    public static final long MOST_BEHIND_NANOS = 10_000_000_000L;
 
     /** Longer than a follower takes to notice that its leader is gone. */
     private static final long STUCK_NANOS = 2_500_000_000L;
@@ -66,11 +66,6 @@ public final class Freshness {
     /** Whether everything acknowledged before this moment of the steady clock is known to be applied here. */
     public boolean hasAllUntil(long moment) {
         return (current && caughtUpAt >= moment) || (role == Role.LEADER && log.holdsLease());
-    }
-
-    /** Whether this replica has neither a leader nor a majority in reach. */
-    public boolean isCutOff() {
-        return role == Role.CANDIDATE && log instanceof RaftGroup group && lacksQuorum(group);
     }
 
     /** Asks the leader now, or joins the question under way. {@code done} hears whether this follower caught up. */

@@ -13,6 +13,8 @@ import io.penstock.jetstream.state.source.Failover;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which replicas answer direct gets, and with how old a value. */
 class ReplicaReadsTest {
@@ -44,6 +46,12 @@ class ReplicaReadsTest {
     private String get(String node, String... headers) {
         Message got = nodes.requestAt(node, 5 * SECOND, GET, "", headers);
         return got == null ? "no answer" : got.status() + got.payload();
+    }
+
+    private static void assertNoData(Message answer) {
+        assertThat(answer == null || TestingSimNode.json(answer).has("error"))
+                .as("%s", answer)
+                .isTrue();
     }
 
     private String linearizable(String node) {
@@ -114,13 +122,13 @@ class ReplicaReadsTest {
     }
 
     @Test
-    void theLastReplicaAnswersANewConnectionButNoWriterWhoseAckItCannotCheck() {
+    void theLastReplicaAnswersNoClientThatMayHaveWritten() {
         String last = nodes.awaitLeader().name;
         nodes.crash(nodes.follower(), false);
         nodes.crash(nodes.follower(), false);
-        nodes.cluster.run(60 * SECOND);
+        nodes.cluster.run(4 * SECOND);
 
-        assertThat(get(last, ReadMarks.CONNECTED, "0")).isEqualTo(newest());
+        assertThat(get(last, ReadMarks.CONNECTED, "0")).isEqualTo("503 No Leader");
         assertThat(get(last, ReadMarks.ACKED, "0")).isEqualTo("503 No Leader");
     }
 
@@ -215,27 +223,44 @@ class ReplicaReadsTest {
     }
 
     @Test
-    void theLastReplicaAnswersWithWhatItKnowsButNotLinearizably() {
+    void theLastReplicaAnswersOnlyThoseWhoAcceptAnOldValue() {
         String last = nodes.awaitLeader().name;
         nodes.crash(nodes.follower(), false);
         nodes.crash(nodes.follower(), false);
         nodes.cluster.run(60 * SECOND);
         assertThat(nodes.leader()).isNull();
-        assertThat(get(last)).isEqualTo(newest());
+        assertThat(get(last)).isEqualTo("503 No Leader");
+        assertThat(get(last, "Penstock-Consistency", "stale")).isEqualTo(newest());
         assertThat(linearizable(last)).isEqualTo("503 No Leader");
     }
 
-    @Test
-    void aReplicaThatIsCutOffShowsOldValuesToItsOwnClientsAloneAndNeverLinearizably() {
-        String alone = nodes.awaitLeader().name;
-        String other = nodes.follower();
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaThatIsCutOffShowsNoValueOlderThanTenSeconds(boolean led) {
+        String alone = led ? nodes.awaitLeader().name : nodes.follower();
+        String other = led ? nodes.follower() : nodes.awaitLeader().name;
         String old = newest();
         nodes.isolate(alone);
+        long cut = nodes.cluster.now();
         assertThat(linearizable(alone)).isEqualTo("503 No Leader");
         write(200);
-        nodes.cluster.run(60 * SECOND);
-        assertThat(get(alone)).isEqualTo(old);
-        assertThat(linearizable(alone)).isEqualTo("503 No Leader");
+        nodes.cluster.run(cut + 10 * SECOND - nodes.cluster.now());
+        for (int i = 0; i < 3; i++) {
+            assertThat(get(alone)).isIn("503 No Leader", "no answer");
+            if (led) {
+                assertThat(get(alone, "Penstock-Consistency", "stale")).isEqualTo(old);
+            }
+            nodes.cluster.run(20 * SECOND);
+        }
+        // Message gets, and the consumers that list keys and read objects, need the leader.
+        assertThat(nodes.requestAt(alone, 5 * SECOND, "$JS.API.STREAM.MSG.GET.S", "{\"last_by_subj\":\"s.1\"}"))
+                .satisfies(ReplicaReadsTest::assertNoData);
+        assertThat(nodes.requestAt(alone, 5 * SECOND, "$JS.API.STREAM.SUBJECTS.S", "{}"))
+                .satisfies(ReplicaReadsTest::assertNoData);
+        assertThat(nodes.requestAt(
+                        alone, 5 * SECOND, "$JS.API.CONSUMER.CREATE.S.keys", "{\"stream_name\":\"S\",\"config\":{}}"))
+                .satisfies(ReplicaReadsTest::assertNoData);
+        assertThat(linearizable(alone)).isIn("503 No Leader", "no answer");
         assertThat(linearizable(other)).isEqualTo(newest());
 
         nodes.heal();

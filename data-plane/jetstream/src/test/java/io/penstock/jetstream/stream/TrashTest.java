@@ -42,6 +42,16 @@ class TrashTest extends TestingFailover {
                 .isZero();
     }
 
+    @Test
+    void noClientGetsItsMessagesDirectly() {
+        manage("S", FLAGGED + ",'allow_direct':true");
+        assertThat(west.request("$JS.API.DIRECT.GET.S", "{\"seq\":1}").status()).isEqualTo("503");
+
+        manage("S", SUBJECTS + ",'allow_direct':true");
+        assertThat(west.request("$JS.API.DIRECT.GET.S", "{\"seq\":1}").payload())
+                .isEqualTo("1");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {FLAGGED, BY_OLDER_RELEASE})
     void noClientFindsOrChangesItAndEachRefusalNamesTheDeletion(String closed) {

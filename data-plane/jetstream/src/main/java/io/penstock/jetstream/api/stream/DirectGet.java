@@ -6,6 +6,7 @@ import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.ListBound;
 import io.penstock.jetstream.config.ListRules;
+import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.sourcing.MirrorReads;
@@ -120,7 +121,9 @@ public final class DirectGet {
 
     private void answer(ApiCall call, String[] tokens) {
         StreamMachine stream = call.account().machine(Subjects.toUtf8(tokens[4]));
-        if (stream == null || !stream.config().allowDirect()) {
+        if (stream == null
+                || !stream.config().allowDirect()
+                || (MetadataFlag.DELETED.isSet(stream.config()) && !call.trusted())) {
             DirectReply.status(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
             return;
         }

@@ -57,7 +57,10 @@ final class WaitingGets {
         }
         Need need = stream == null ? null : need(call, config);
         if (need == null || isMet(need, account, name)) {
-            return false;
+            if (stream == null || "stale".equals(call.consistency()) || isRecent(call, name)) {
+                return false;
+            }
+            need = new Need(call.heard() - Freshness.MOST_BEHIND_NANOS, true);
         }
         answerAsReplica(call, tokens, name, need);
         return true;
@@ -65,7 +68,7 @@ final class WaitingGets {
 
     /**
      * @param until the answer must show what was acknowledged before this moment of the steady clock
-     * @param certain false if the client only may have written; a replica that is cut off then answers with what it has
+     * @param certain false if the client only may have written
      */
     private record Need(long until, boolean certain) {}
 
@@ -106,9 +109,15 @@ final class WaitingGets {
         if (group == null || stream == null) {
             return false;
         }
-        return (stream.phase() == Phase.SERVING && group.freshness().hasAllUntil(need.until()))
-                || leads(account, name)
-                || (!need.certain() && group.freshness().isCutOff());
+        return (stream.phase() == Phase.SERVING && group.freshness().hasAllUntil(need.until())) || leads(account, name);
+    }
+
+    /** A replica without a majority in reach still hears gets, for the clients that prefer an old value to none. */
+    private static boolean isRecent(ApiCall call, String name) {
+        GroupContext group = call.account().streams().groupOf(name);
+        return group == null
+                || !group.replicated()
+                || group.freshness().hasAllUntil(call.heard() - Freshness.MOST_BEHIND_NANOS);
     }
 
     private static boolean leads(HostedAccount account, String name) {
@@ -133,7 +142,7 @@ final class WaitingGets {
         boolean behind = group != null && !group.freshness().hasAllUntil(need.until());
         await(call, behind ? group.freshness() : null, () -> {
             GroupContext present = call.account().streams().groupOf(name);
-            if (isMet(need, call.account(), name)) {
+            if (isMet(need, call.account(), name) && isRecent(call, name)) {
                 answer.accept(call, tokens);
             } else if ((present != null && present.current()) || !sendOn(call)) {
                 answerAsReplica(call, tokens, name, need);
