@@ -4,6 +4,7 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.MoveMark;
+import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,6 +27,9 @@ public final class TestingRouter {
     }
 
     public Link link = (_, _, _) -> true;
+
+    /** The stream that takes every subject, or null. */
+    public StreamSubjects taker;
 
     /** The description of the account's only export, or null. */
     public String export;
@@ -109,6 +113,11 @@ public final class TestingRouter {
         @Override
         public String account() {
             return "A";
+        }
+
+        @Override
+        public StreamSubjects streamFor(String subject) {
+            return taker;
         }
 
         @Override

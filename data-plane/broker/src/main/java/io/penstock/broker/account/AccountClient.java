@@ -115,8 +115,8 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
-    public void republish(String subject, byte[] headers, byte[] payload) {
-        send(Authority.DATA, Recipient.ANY, subject, subject, null, headers, payload, Content::set, Router::republish);
+    public void republish(String subject, String reply, byte[] headers, byte[] payload) {
+        send(Authority.DATA, Recipient.ANY, subject, subject, reply, headers, payload, Content::set, Router::republish);
     }
 
     @Override

@@ -70,9 +70,12 @@ public interface InternalClient {
         return publish(subject, reply, headers, payload);
     }
 
-    /** Publishes a stored message again. In a cluster, this node keeps it until each stream that takes it has answered. */
-    default void republish(String subject, byte[] headers, byte[] payload) {
-        publish(Authority.DATA, subject, null, headers, payload);
+    /**
+     * Publishes a stored message again. In a cluster, this node keeps it for importers' streams, and without a
+     * reply subject also for the account's own.
+     */
+    default void republish(String subject, String reply, byte[] headers, byte[] payload) {
+        publish(Authority.DATA, subject, reply, headers, payload);
     }
 
     /**

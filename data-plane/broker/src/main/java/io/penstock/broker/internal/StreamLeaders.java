@@ -10,6 +10,11 @@ public interface StreamLeaders {
     /** The stream whose leader takes this publish, ack, pull or get, or null if the message needs only ordinary routing. */
     Target find(String account, String subject);
 
+    /** Whether every node understands one mark for all importers of a message. */
+    default boolean takesMarkForAllImporters() {
+        return false;
+    }
+
     /** The leader of a Raft group in one term. */
     record Leader(String group, String node, long term) {}
 

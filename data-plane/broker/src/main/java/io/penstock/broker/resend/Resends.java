@@ -61,7 +61,7 @@ public final class Resends implements LeaderRouter.Resender {
         }
         return router.lane() instanceof LoopLane
                 ? sendCopy(router, message, stream)
-                : passToLoop(router, message, stream);
+                : passToLoop(router, message, stream) || StreamSender.routeByInterest(router, message, stream);
     }
 
     @Override
@@ -103,8 +103,8 @@ public final class Resends implements LeaderRouter.Resender {
         }
         LoopLane lane = loop.lane;
         Routers routers = from.leaders().routers();
-        Republished copy =
-                new Republished(message.source(), account, message.route(), message.headers(), message.payload());
+        Republished copy = new Republished(
+                message.source(), account, message.route(), message.reply(), message.headers(), message.payload());
         try {
             lane.loop.execute(() -> {
                 account.memory().input().release(bytes);
@@ -119,14 +119,15 @@ public final class Resends implements LeaderRouter.Resender {
     }
 
     @SuppressWarnings("ArrayRecordComponent")
-    private record Republished(Origin origin, RoutingAccount account, String subject, byte[] headers, byte[] payload) {}
+    private record Republished(
+            Origin origin, RoutingAccount account, String subject, String reply, byte[] headers, byte[] payload) {}
 
     private void sendRepublished(Router router, Republished copy, Target stream) {
         Envelope message = router.begin();
         try {
             message.open(copy.origin, copy.account, Authority.DATA);
             message.setSubject(copy.subject);
-            message.setReply(null);
+            message.setReply(copy.reply);
             message.content().set(copy.headers, copy.payload);
             sendCopy(router, message, stream);
         } finally {

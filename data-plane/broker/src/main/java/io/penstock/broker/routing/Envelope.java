@@ -48,6 +48,8 @@ public final class Envelope implements RoutedMessage {
     /** The length of a reply subject that is hidden at the moment, else 0. */
     private int hiddenReplyLength;
 
+    private RepublishReply.Audience hiddenAudience;
+
     private RoutingAccount account;
     private Origin source;
     private Authority authority;
@@ -183,6 +185,7 @@ public final class Envelope implements RoutedMessage {
     void hideStreamReply() {
         if (ManagementSubjects.isStreamReply(reply)) {
             hiddenReplyLength = reply.length();
+            hiddenAudience = RepublishReply.audienceOf(reply);
             setReply(null);
         }
     }
@@ -217,6 +220,16 @@ public final class Envelope implements RoutedMessage {
 
     public void setPull(PullTicket ticket) {
         pull = ticket;
+    }
+
+    /** Null unless the reply subject of a republished message is hidden. */
+    RepublishReply.Audience audience() {
+        return hidesStreamReply() ? hiddenAudience : null;
+    }
+
+    /** Whether everybody but the account's stream has had this republished message. */
+    boolean isOnlyForStream() {
+        return audience() == RepublishReply.Audience.STREAM;
     }
 
     boolean hidesStreamReply() {

@@ -9,18 +9,22 @@ import io.penstock.broker.route.WireName;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Sends a publish to the streams that import it, as a request in each importer's account, so that it waits for their leaders
  * and is resent. The message then goes on as usual and names those accounts, whose streams skip it. Owned by the lane's thread.
  */
 final class ImportRouter {
-    /** Each importer costs a copy on a route. A subject with more imports reaches their streams only by interest. */
-    static final int MAX_IMPORTS = 8;
+    /** Beyond so many importers, one mark stands for all of them. */
+    private static final int MAX_MARKS = 8;
 
     /** A route carries the mark as the name of a queue group, which clients cannot join. */
     private static final String MARK_PREFIX = "_sys_penstock_imported=";
+
+    private static final byte[] ALL_MARK = MARK_PREFIX.getBytes(StandardCharsets.ISO_8859_1);
 
     /** An importer's stream that takes a subject. */
     record Taker(RoutingAccount importer, SubjectRewrite rewrite, Target stream) {}
@@ -45,6 +49,9 @@ final class ImportRouter {
     int route(Envelope message, DeliveryPlan plan, boolean republished) {
         Importers importers = message.account().graph().importers();
         if (importers == null || routers.resender() == null || !(republished || isPublishOfThisNode(message))) {
+            return 0;
+        }
+        if (RepublishReply.audienceOf(message.replySlice()) == RepublishReply.Audience.STREAM) {
             return 0;
         }
         List<Taker> all = takers(message, plan, importers);
@@ -82,22 +89,21 @@ final class ImportRouter {
     private List<Taker> find(String subject, Importers importers, StreamLeaders leaders) {
         Importers.Import[] imports = importers.of(subject);
         router.lane().spend(imports.length);
-        if (imports.length == 0 || imports.length > MAX_IMPORTS) {
-            return List.of();
-        }
+        // A mark names only the account, so it stands for all imports of that account.
+        Set<RoutingAccount> unmarked = new HashSet<>();
         List<Taker> found = new ArrayList<>(imports.length);
         for (Importers.Import each : imports) {
-            // A mark names only the account, so it cannot tell two of its imports apart.
-            boolean alone =
-                    Arrays.stream(imports).noneMatch(other -> other != each && other.importer() == each.importer());
             String local = each.rewrite().rewrite(subject);
-            Target stream =
-                    alone && isOrdinary(local) ? leaders.find(each.importer().name(), local) : null;
-            if (stream != null) {
+            Target stream = isOrdinary(local) ? leaders.find(each.importer().name(), local) : null;
+            if (!isOrdinary(local)) {
+                unmarked.add(each.importer());
+            } else if (stream != null) {
                 found.add(new Taker(each.importer(), each.rewrite(), stream));
             }
         }
-        return found;
+        found.removeIf(taker -> unmarked.contains(taker.importer));
+        boolean fits = found.size() <= MAX_MARKS || (unmarked.isEmpty() && leaders.takesMarkForAllImporters());
+        return fits ? found : List.of();
     }
 
     /** The rules for the servers' subjects and for inboxes are those of ordinary routing. */
@@ -119,7 +125,10 @@ final class ImportRouter {
             copy.setUntrustedReply(true);
             copy.setSubject(taker.rewrite.rewrite(message.route()));
             copy.content().set(message.content());
-            copy.setReply(ManagementSubjects.isStreamReply(message.replySlice()) ? null : message.reply());
+            // The reply subject of a republished message has the number by which the stream drops a repeat.
+            boolean hidden = ManagementSubjects.isStreamReply(message.replySlice())
+                    && RepublishReply.audienceOf(message.replySlice()) == null;
+            copy.setReply(hidden ? null : message.reply());
             return !ManagementSubjects.isInbox(copy.subjectSlice())
                     && AuthorityRules.mayImport(message, taker.importer, copy.subjectSlice(), null)
                     && routers.resender().takeImported(router, copy, taker.stream);
@@ -131,7 +140,14 @@ final class ImportRouter {
     /** Names the importers that have the message in its copy for another node. */
     static void addMarks(Envelope message, RemoteServer server, int place) {
         List<Taker> served = message.servedImports;
-        for (int i = 0; served != null && i < served.size() && server.kind() == ConnectionKind.ROUTER; i++) {
+        if (served == null || server.kind() != ConnectionKind.ROUTER) {
+            return;
+        }
+        if (served.size() > MAX_MARKS) {
+            message.choices().add(place, ALL_MARK);
+            return;
+        }
+        for (int i = 0; i < served.size(); i++) {
             message.choices().add(place, served.get(i).importer.graph().importMark());
         }
     }
@@ -139,11 +155,12 @@ final class ImportRouter {
     /** Whether the streams of an importer have the message already. */
     static boolean isServed(Envelope message, RoutingAccount importer) {
         if (message.cameOverRoute()) {
-            return message.queues().contains(importer.graph().importMark());
+            return message.queues().contains(ALL_MARK)
+                    || message.queues().contains(importer.graph().importMark());
         }
         List<Taker> served = message.servedImports;
         for (int i = 0; served != null && i < served.size(); i++) {
-            if (served.get(i).importer.name().equals(importer.name())) {
+            if (served.size() > MAX_MARKS || served.get(i).importer.name().equals(importer.name())) {
                 return true;
             }
         }

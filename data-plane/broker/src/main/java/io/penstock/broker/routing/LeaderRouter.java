@@ -72,8 +72,13 @@ public final class LeaderRouter {
                 && resender().take(router, message, stream);
     }
 
+    /** A message with a reply subject is repeated by the stream that republishes it. */
     boolean takesRepublished(Envelope message, DeliveryPlan plan) {
-        Target stream = resender() == null || !isPublish(message) ? null : streamOf(message, plan);
+        Target stream = resender() == null
+                        || !isPublish(message)
+                        || !message.replySlice().isEmpty()
+                ? null
+                : streamOf(message, plan);
         return stream != null && resender().takeRepublished(router, message, stream);
     }
 

@@ -43,6 +43,9 @@ final class LeafRouter {
 
     /** Sends one copy over each link that wants the message, and returns their number. */
     int deliver(Envelope message, DeliveryPlan plan) {
+        if (message.isOnlyForStream()) {
+            return 0;
+        }
         boolean relayed = message.queues().isRelayed();
         if (message.headersLength() > 0 && OriginHeader.isWanted(message.subjectSlice())) {
             // The header is for our own nodes. It names an account that the other server does not know.

@@ -219,6 +219,7 @@ public final class Router {
 
     int deliverToGroup(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
         if ((message.namesQueues() && !message.queues().contains(group.name))
+                || (message.isOnlyForStream() && !group.isOfServer())
                 || ImportRouter.isServed(message, group.name)) {
             return 0;
         }
@@ -313,11 +314,14 @@ public final class Router {
         if (sub.isImport() && isImportedAsReserved(message, hop)) {
             return 0;
         }
-        if (message.hidesStreamReply() && isOwnStream(sub)) {
+        if (message.hidesStreamReply() && isStream(sub) && (!sub.isShadow() || message.audience() != null)) {
             message.showStreamReply();
             int reached = deliver(message, hop);
             message.hideStreamReply();
             return reached;
+        }
+        if (message.isOnlyForStream()) {
+            return 0;
         }
         if (message.trace() != null) {
             return deliverTraced(message, hop);
@@ -337,9 +341,8 @@ public final class Router {
                         && !message.account().isSystem());
     }
 
-    private static boolean isOwnStream(SubscriptionEntry sub) {
-        return !sub.isShadow()
-                && sub.target() instanceof SubscriptionTarget.Handler handler
+    private static boolean isStream(SubscriptionEntry sub) {
+        return sub.target() instanceof SubscriptionTarget.Handler handler
                 && handler.function().isStream();
     }
 

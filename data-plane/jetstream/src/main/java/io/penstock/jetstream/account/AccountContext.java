@@ -65,10 +65,10 @@ public final class AccountContext {
     }
 
     /** Publishes a stored message again, for subscribers and other streams. */
-    public void republish(String subject, byte[] headers, byte[] payload) {
+    public void republish(String subject, String reply, byte[] headers, byte[] payload) {
         if (client != null) {
             loop.touched(client);
-            client.republish(subject, headers, payload);
+            client.republish(subject, reply, headers, payload);
         }
     }
 

@@ -3,6 +3,7 @@ package io.penstock.jetstream.cluster;
 import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.FormerNames;
@@ -62,6 +63,11 @@ public final class ClusterLeaders implements StreamLeaders {
             return leader == null ? null : leader.node();
         });
         traffic.resendTo(this);
+    }
+
+    @Override
+    public boolean takesMarkForAllImporters() {
+        return machine.state().supports(ClusterFeature.SAFE_DEFAULTS);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.penstock.jetstream.schedule.Scheduler;
 import io.penstock.jetstream.sourcing.SourceLinks;
 import io.penstock.jetstream.sourcing.TtlScan;
 import io.penstock.jetstream.state.source.StreamRole;
+import io.penstock.jetstream.stream.Republisher;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
@@ -32,6 +33,7 @@ final class LeaderFeatures {
                     SourceLinks.class,
                     config -> config.mirror() != null || !config.sources().isEmpty(),
                     SourceLinks::new),
+            new StreamFeature.Kind(Republisher.class, config -> config.republish() != null, Republisher::new),
             new StreamFeature.Kind(CutFeeds.class, _ -> true, CutFeeds::new),
             new StreamFeature.Kind(TtlScan.class, StreamConfig::allowMsgTtl, TtlScan::new),
             new StreamFeature.Kind(Scheduler.class, StreamConfig::allowMsgSchedules, Scheduler::new));

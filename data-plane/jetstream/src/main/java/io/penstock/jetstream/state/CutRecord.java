@@ -23,9 +23,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -202,32 +200,22 @@ public final class CutRecord {
             return ApplyResult.Status.ABSENT;
         }
         MessageBytes message = new MessageBytes();
-        List<PublishResult> republished = new ArrayList<>(0);
         int taken = 0;
         for (; in.hasMore(); taken++) {
             long sequence = in.varint();
             long time = in.varint();
             String subject = in.latin();
             message.read(in);
-            if (stream.config().republish() != null) {
-                PublishResult result = new PublishResult();
-                result.stored = true;
-                result.sequence = sequence;
-                result.timestamp = time;
-                result.subject = subject;
-                result.previousOnSubject = stream.messages().lastOn(subject);
-                result.headers = message.copyHeaders();
-                result.payload = message.copyPayload();
-                republished.add(result);
-            }
+            long previous = stream.messages().previousOn(subject);
             stream.messages().append(sequence, time, subject, message);
+            stream.messages().republish(sequence, time, subject, message, previous);
             stream.listener().stored(sequence, subject);
         }
         if (v2 && taken > 0 && stream.features().standby().config() == null) {
             keepWholeBatches(stream, message);
         }
         notePosition(stream);
-        return new SourcedRecord.Result(taken, 0, null, republished);
+        return new SourcedRecord.Result(taken, 0, null);
     }
 
     /** Before the first cut, a promotion keeps all but the atomic batch that the last message leaves open. */

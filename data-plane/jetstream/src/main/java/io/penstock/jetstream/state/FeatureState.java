@@ -12,6 +12,7 @@ import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.feature.UnclaimedMessages;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.part.ReceivedParts;
+import io.penstock.jetstream.state.resend.Outbox;
 import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.schema.StoredSchemas;
@@ -36,6 +37,7 @@ public final class FeatureState {
     private final Receivers receivers = new Receivers();
     private final Epochs epochs = new Epochs();
     private final RecentPublishes recent = new RecentPublishes();
+    private final Outbox outbox = new Outbox();
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
 
@@ -52,6 +54,7 @@ public final class FeatureState {
     /** Makes no call through the interface, because the sizes are read for every batch of publishes. */
     public boolean has(StateKind kind) {
         return switch (kind) {
+            case OUTBOX -> outbox.exists();
             case RECENT_PUBLISHES -> !recent.isEmpty();
             case IMPORT_PARTS -> parts.length() > 0;
             case MQTT_SESSIONS -> mqtt != null && mqtt.exists();
@@ -70,6 +73,7 @@ public final class FeatureState {
 
     public OptionalState of(StateKind kind) {
         return switch (kind) {
+            case OUTBOX -> outbox;
             case RECENT_PUBLISHES -> recent;
             case IMPORT_PARTS -> parts;
             case MQTT_SESSIONS -> mqtt();
@@ -95,7 +99,7 @@ public final class FeatureState {
             case SCHEMAS -> schemas.set(0, new byte[0]);
             case POSITIONS -> positions.clear();
             case PRODUCERS -> producers.clear();
-            case EPOCHS, RECENT_PUBLISHES, IMPORT_PARTS, MQTT_SESSIONS, STANDBY, ARCHIVE, SCHEDULES ->
+            case OUTBOX, EPOCHS, RECENT_PUBLISHES, IMPORT_PARTS, MQTT_SESSIONS, STANDBY, ARCHIVE, SCHEDULES ->
                 throw new IllegalArgumentException(kind + " is never dormant");
         }
     }
@@ -174,6 +178,10 @@ public final class FeatureState {
 
     public RecentPublishes recentPublishes() {
         return recent;
+    }
+
+    public Outbox outbox() {
+        return outbox;
     }
 
     public StoredSchemas schemas() {

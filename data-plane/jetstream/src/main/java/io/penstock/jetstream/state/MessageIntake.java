@@ -122,11 +122,7 @@ final class MessageIntake {
             headers.ttlNanos = 0;
         }
         message.of(bytes);
-        keepForRepublish(result);
         storeWithinLimits(sequence, time, subject, result);
-        if (!result.stored) {
-            result.payload = null;
-        }
     }
 
     /** What {@link #publish} would answer, but for a counter's new total. It changes nothing. */
@@ -192,15 +188,7 @@ final class MessageIntake {
             return null;
         }
         headers.findRequestInfo(message.array, 0, message.headersLength);
-        keepForRepublish(result);
         return PublishChecks.sealedOrTooLarge(config, message.headersLength, message.payloadLength);
-    }
-
-    private void keepForRepublish(PublishResult result) {
-        if (stream.config().republish() != null) {
-            result.headers = message.copyHeaders();
-            result.payload = message.copyPayload();
-        }
     }
 
     /** Stores what is wanted of the message, which passed all checks. */
@@ -298,7 +286,6 @@ final class MessageIntake {
 
     private void store(long sequence, long now, String subject, PublishResult result) {
         long time = stream.timeOfNext(now);
-        result.timestamp = time;
         if (stream.config().retention() == RetentionPolicy.INTEREST && !retention.hasInterest(subject)) {
             store.skip(sequence, now);
             accepted(sequence, now, result);
@@ -310,15 +297,13 @@ final class MessageIntake {
             endSchedule(sequence);
             return;
         }
-        if (stream.config().republish() != null) {
-            var held = store.subject(subject);
-            result.previousOnSubject = held == null ? 0 : held.lastSequence();
-        }
+        long previous = stream.previousOn(subject);
         if (headers.rollup != null && headers.rollup.equalsIgnoreCase("all")) {
             stream.rollUpAll();
         }
         followSchedules(sequence, now, subject);
         stream.append(sequence, time, subject, message);
+        stream.republish(sequence, time, subject, message, previous);
         accepted(sequence, now, result);
         result.stored = true;
         MessageExpiry.note(stream, sequence, now, headers.ttlNanos);

@@ -20,19 +20,8 @@ public final class PublishResult implements ApplyResult {
     /** The subject it was stored under, after the stream's transform. */
     public String subject;
 
-    /** The sequence of the message before it on this subject, 0 when it is the first. */
-    public long previousOnSubject;
-
-    /** Time it was stored, nanoseconds since the epoch. */
-    public long timestamp;
-
     /** The new total of a counter, or null. */
     public String total;
-
-    /** The message as it was stored, when the stream republishes and it differs from the record; else null. */
-    public byte[] headers;
-
-    public byte[] payload;
 
     /** The result of a resent publish, which stores nothing. */
     public static PublishResult repeating(RecentPublishes.Outcome first) {
@@ -46,15 +35,11 @@ public final class PublishResult implements ApplyResult {
 
     void clear() {
         total = null;
-        headers = null;
-        payload = null;
         sequence = 0;
         duplicate = false;
         error = null;
         stored = false;
         subject = null;
-        previousOnSubject = 0;
-        timestamp = 0;
     }
 
     void refuse(ApiError reason) {

@@ -118,6 +118,7 @@ public final class RecordApplier {
                 stream.listener().schemasChanged();
             }
             case STORED_TTLS -> MessageExpiry.noteStored(stream.messages(), in);
+            case REPUBLISHED -> stream.messages().republished(in);
             case CLEANUP -> stream.cleanUp(now);
             case IMPORT -> StreamCopy.takeMessages(stream, in);
             case IMPORT_PART -> StreamCopy.takePart(stream, StatePart.decode(in));

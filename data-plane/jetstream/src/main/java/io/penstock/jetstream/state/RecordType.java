@@ -82,6 +82,8 @@ public enum RecordType {
      * number, then the type and body of the publish.
      */
     NUMBERED(46),
+    /** Begins to keep account of republishing, or notes its progress. Body: see {@code Outbox}. */
+    REPUBLISHED(52),
     /** Gives stored messages their TTLs. Body: last sequence read, (sequence, time, TTL + 1)*. */
     STORED_TTLS(39),
     /** Changes the map of archived objects. Body: see {@code ArchiveRecord}. */
@@ -134,6 +136,7 @@ public enum RecordType {
                     SCHEDULED,
                     PUBLISH_ONCE,
                     NUMBERED,
+                    REPUBLISHED,
                     MQTT -> true;
             default -> false;
         };

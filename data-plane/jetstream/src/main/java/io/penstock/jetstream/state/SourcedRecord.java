@@ -12,7 +12,6 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.storage.StreamState;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
@@ -40,10 +39,8 @@ public final class SourcedRecord {
      * @param taken how many messages advanced the position
      * @param bytes of their subjects, headers and payloads; 0 for a standby's cut, which is never taken in part
      * @param error why the next one was refused, or null
-     * @param republished the stored messages, when the stream republishes
      */
-    public record Result(int taken, long bytes, ApiError error, List<PublishResult> republished)
-            implements ApplyResult {}
+    public record Result(int taken, long bytes, ApiError error) implements ApplyResult {}
 
     private final StreamMachine stream;
     private final Source source;
@@ -138,7 +135,6 @@ public final class SourcedRecord {
 
     private Result copy(long now, ByteReader in) {
         long position = position(stream, source.key());
-        List<PublishResult> republished = new ArrayList<>(0);
         PublishResult result = new PublishResult();
         long lastTime = 0;
         int taken = 0;
@@ -163,17 +159,13 @@ public final class SourcedRecord {
             lastTime = time;
             taken++;
             bytes += subject.length() + message.headersLength + message.payloadLength;
-            if (result.payload != null) {
-                republished.add(result);
-                result = new PublishResult();
-            }
         }
         if (taken > 0) {
             long storedAt = stream.store().state().lastSequence();
             stream.features().positions().put(new SourcePosition(source.key(), identity, position, lastTime, storedAt));
             stream.messages().touched();
         }
-        return new Result(taken, bytes, result.error, republished);
+        return new Result(taken, bytes, result.error);
     }
 
     /** The origin's sources continue behind the last of their messages that the mirror has. */

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.resend.Outbox;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 
 /**
@@ -18,6 +19,9 @@ public interface StreamEvents {
 
     /** A message was stored and is held. */
     default void stored(long sequence, String subject) {}
+
+    /** A stream that republishes has stored a message. */
+    default void toRepublish(Outbox.Entry entry, boolean inOutbox) {}
 
     /** Sequence was used up without holding a message. */
     default void skipped(long sequence) {}

@@ -7,14 +7,17 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LostSequences;
+import io.penstock.jetstream.state.resend.Outbox;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.PatternSet;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import java.util.Arrays;
@@ -69,6 +72,9 @@ final class StreamMessages {
     }
 
     void configure(StreamConfig next) {
+        if (config != null && config.republish() != null && next.republish() == null) {
+            features.outbox().clear();
+        }
         config = next;
         sources = Source.allOf(next);
         transform = null;
@@ -115,13 +121,41 @@ final class StreamMessages {
         }
     }
 
+    /** What {@link #republish} needs to know from before a message is stored. */
+    long previousOn(String subject) {
+        return config.republish() == null ? 0 : lastOn(subject);
+    }
+
+    /** Has a message republished that was just appended, if the stream does that. */
+    void republish(long sequence, long time, String subject, MessageBytes message, long previous) {
+        if (config.republish() != null) {
+            var stored = new StoredMessage(sequence, time, subject, message.copyHeaders(), message.copyPayload());
+            Outbox.Entry entry = new Outbox.Entry(stored, previous);
+            boolean inOutbox = features.outbox().add(entry);
+            changed |= inOutbox;
+            events.toRepublish(entry, inOutbox);
+        }
+    }
+
+    /** Applies a {@link RecordType#REPUBLISHED}. */
+    void republished(ByteReader in) {
+        if (config.republish() != null) {
+            features.outbox().apply(in, store.state().lastSequence());
+            changed = true;
+        }
+    }
+
     /** Leaves a note that the last message of a subject came to its end. */
     void storeMarker(String subject, long ttl, long now) {
         String lines =
                 "Nats-Marker-Reason: MaxAge\r\nNats-TTL: " + GoTime.formatDuration(ttl) + "\r\nNats-Rollup: sub\r\n";
         byte[] block = Headers.of(lines);
         long sequence = store.state().lastSequence() + 1;
-        append(sequence, timeOfNext(now), subject, new MessageBytes().of(block, 0, block.length, block.length, 0));
+        MessageBytes marker = new MessageBytes().of(block, 0, block.length, block.length, 0);
+        long time = timeOfNext(now);
+        long previous = previousOn(subject);
+        append(sequence, time, subject, marker);
+        republish(sequence, time, subject, marker, previous);
         expiry.add(sequence, now + ttl);
         changed = true;
         events.stored(sequence, subject);
@@ -163,6 +197,7 @@ final class StreamMessages {
         }
         if (erase) {
             features.archive.erased(sequence);
+            features.outbox().erased(sequence);
         }
         removals.removed(cause, sequence);
         expiry.removed(sequence);

@@ -120,14 +120,6 @@ final class BatchCommit implements Incoming {
         stream.notTaken(reply);
     }
 
-    byte[] headersOf(BatchRecord.Message message) {
-        return Arrays.copyOfRange(record, message.headersOffset(), message.headersOffset() + message.headersLength());
-    }
-
-    byte[] payloadOf(BatchRecord.Message message) {
-        return Arrays.copyOfRange(record, message.payloadOffset(), message.payloadOffset() + message.payloadLength());
-    }
-
     @Override
     public void drop() {
         stream.ingest().done(waiting, cost);

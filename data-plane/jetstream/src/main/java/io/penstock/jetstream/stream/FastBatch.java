@@ -261,7 +261,6 @@ final class FastBatch {
             } else if (open) {
                 accepted(message, result);
             }
-            replies.republish(message, result);
         }
         writing = false;
         advance();

@@ -168,6 +168,12 @@ public final class GroupStreams {
     }
 
     private void settle(int times, Runnable then) {
+        for (StreamLeader stream : led.values()) {
+            Republisher republisher = stream.feature(Republisher.class);
+            if (republisher != null) {
+                republisher.logProgress();
+            }
+        }
         if (times == 0 || !group.leading() || (consumers.progress().isEmpty() && group.idle())) {
             then.run();
         } else {

@@ -4,7 +4,6 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordApplier;
-import io.penstock.jetstream.state.ScheduleRecord;
 import io.penstock.jetstream.state.SourcedRecord;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ApiError;
@@ -69,11 +68,6 @@ final class OwnWrite implements Incoming, StreamQuota.Claim {
     public void applied(ApplyResult result) {
         drop();
         stream.account().countWrite(bytesTaken(result));
-        switch (result) {
-            case SourcedRecord.Result sourced -> sourced.republished().forEach(stream.replies()::republish);
-            case ScheduleRecord.Result scheduled -> scheduled.fired().forEach(stream.replies()::republish);
-            default -> {}
-        }
         waiter.applied(result);
     }
 

@@ -93,8 +93,12 @@ final class PublishPipeline {
     }
 
     /** Takes a message; on the publisher's event loop. */
-    void receive(InboundMessage message) {
-        if (message.isHidden()
+    void receive(InboundMessage given) {
+        InboundMessage message = given.isHidden()
+                ? null
+                : RepublishedMessage.unwrap(
+                        given, writer.account().name(), writer.machine().config());
+        if (message == null
                 || (message.admitted() instanceof NumberedRequests.Request request
                         && !request.claim(writer.machine()))) {
             return;
@@ -309,9 +313,7 @@ final class PublishPipeline {
         byte[] record = PublishCommand.onceRecord(writer, null, produced, subject, headers, payload, 0);
         write(record, record.length + StreamWriter.STORING_OVERHEAD, true, result -> {
             if (result instanceof PublishResult published) {
-                ApiError error = published.error;
-                writer.replies().republish(headers, payload, published);
-                done.accept(error);
+                done.accept(published.error);
             } else if (result instanceof ApplyResult.Refused refused && refused != ApplyResult.GONE) {
                 done.accept(refused.error());
             }

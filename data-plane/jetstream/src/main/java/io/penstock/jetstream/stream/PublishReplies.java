@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.AnswerBatch.Outcome;
 import io.penstock.broker.internal.PublishFailure;
+import io.penstock.broker.routing.RepublishReply;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.BatchResult;
@@ -18,7 +19,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Tells a stream's publishers what became of their messages, and republishes those that were stored. Owned by the loop. */
+/** Tells a stream's publishers what became of their messages. Owned by the loop. */
 final class PublishReplies {
     private static final byte[] TOO_MANY = Headers.status("429 Too Many Requests", "");
 
@@ -26,7 +27,6 @@ final class PublishReplies {
     private final StreamMachine machine;
     private final String domain;
     private volatile PubAcks pubAcks;
-    private final Republisher republisher;
     private final UnheardRefusals mqttRefusals;
     private final Runnable recordLatency = this::recordLatency;
 
@@ -43,7 +43,6 @@ final class PublishReplies {
         this.machine = machine;
         this.domain = domain;
         this.pubAcks = new PubAcks(Failover.firstName(machine.config()), domain);
-        this.republisher = new Republisher(account, machine);
         this.mqttRefusals = new UnheardRefusals(account);
     }
 
@@ -54,7 +53,6 @@ final class PublishReplies {
 
     void reconfigured() {
         pubAcks = new PubAcks(Failover.firstName(machine.config()), domain);
-        republisher.configure();
     }
 
     private void send(String reply, byte[] headers, byte[] payload) {
@@ -75,7 +73,7 @@ final class PublishReplies {
 
     /** Whether the publisher gets an answer. */
     boolean wanted(String reply) {
-        return reply != null && !machine.config().noAck();
+        return reply != null && (!machine.config().noAck() || RepublishReply.matches(reply));
     }
 
     void published(PublishCommand command, PublishResult result) {
@@ -91,7 +89,6 @@ final class PublishReplies {
                             ? pubAcks.accepted(result.sequence, result.duplicate)
                             : pubAcks.counted(result.sequence, result.total));
         }
-        republish(command, result);
     }
 
     /** Counts publishes that have their outcome. All of one turn are recorded with the latency of the first. */
@@ -109,25 +106,6 @@ final class PublishReplies {
         answered = 0;
     }
 
-    void republish(PublishCommand command, PublishResult result) {
-        if (result.stored && machine.config().republish() != null) {
-            republisher.republish(command, result);
-        }
-    }
-
-    /** For a message that the stream copied or made itself. */
-    void republish(PublishResult result) {
-        if (result.stored && result.payload != null) {
-            republisher.republish(result.headers, result.payload, result);
-        }
-    }
-
-    void republish(byte[] headers, byte[] payload, PublishResult result) {
-        if (result.stored) {
-            republisher.republish(headers, payload, result);
-        }
-    }
-
     /** An atomic batch was applied. */
     void committed(BatchCommit batch, BatchResult result) {
         timed(batch.arrival(), 1);
@@ -136,9 +114,6 @@ final class PublishReplies {
             return;
         }
         send(batch.reply(), Headers.NONE, pubAcks.committed(result.sequence(), false, batch.id(), batch.count()));
-        if (machine.config().republish() != null) {
-            republisher.republish(batch, result);
-        }
     }
 
     void refuse(String reply, ApiError error) {
@@ -183,6 +158,9 @@ final class PublishReplies {
 
     private void sendRefusal(PublishCommand command, byte[] headers, ApiError error) {
         command.stream().uploads().refused(command, error);
+        if (RepublishReply.matches(command.reply()) && !RepublishedMessage.isRepeatedAfter(error)) {
+            refusedUnheard();
+        }
         if (wanted(command.reply())) {
             answer(command, Outcome.REFUSED, headers, pubAcks.refused(error));
         } else {

@@ -1,85 +1,358 @@
 package io.penstock.jetstream.stream;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.broker.internal.StreamSubjects;
+import io.penstock.broker.routing.RepublishReply;
+import io.penstock.broker.routing.RepublishReply.Audience;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.state.BatchRecord;
-import io.penstock.jetstream.state.BatchResult;
-import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.RecordApplier;
+import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.header.Headers;
-import io.penstock.protocol.InvalidTransformException;
-import io.penstock.protocol.SubjectTransform;
-import io.penstock.protocol.Subjects;
-import io.penstock.protocol.jetstream.GoTime;
-import io.penstock.protocol.jetstream.Republish;
-import java.util.Arrays;
-import java.util.List;
+import io.penstock.jetstream.state.resend.Outbox;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.OwnError;
+import io.penstock.protocol.jetstream.PersistMode;
+import java.util.Map;
 
-/** Publishes stored messages again, with headers that tell where they are stored. */
-final class Republisher {
+/**
+ * Publishes stored messages again. Subscribers get each at once. The account's stream that takes it is sent it until it answers,
+ * usually in the same message. The {@link Outbox} has the progress of both for the next leader. Owned by the loop.
+ */
+public final class Republisher implements StreamFeature {
+    /** Progress is logged this often. After a crash, subscribers can get the messages of this time again. */
+    private static final long LOG_NANOS = 10_000_000L;
+
+    private static final long SILENCE_NANOS = 1_000_000_000L;
+    private static final long RETRY_NANOS = 100_000_000L;
+    private static final int SLICE_BYTES = 128 << 10;
+
+    private record PubAck(@JsonProperty("error") ApiError error) {}
+
+    private final GroupContext group;
     private final AccountContext account;
-    private final StreamMachine stream;
-    private SubjectTransform transform;
+    private final StreamMachine machine;
+    private final Outbox outbox;
+    private final OutboxReader reader;
+    private final RepublishWindow window = new RepublishWindow();
+    private final Interest answers;
+    private final long accountHash;
 
-    Republisher(AccountContext account, StreamMachine stream) {
-        this.account = account;
-        this.stream = stream;
-        configure();
+    /** Names this leader in the reply subjects. */
+    private final String sender;
+
+    /** Null while the stream does not republish. */
+    private RepublishForm form;
+
+    /** The outbox's producer that {@link #told} and the window belong to. */
+    private long producer;
+
+    private long told;
+    private long answeredAt;
+    private boolean running;
+    private boolean beginning;
+    private boolean slicing;
+    private boolean paused;
+    private boolean watching;
+    private boolean logDue;
+
+    public Republisher(StreamLeader stream) {
+        this.group = stream.group();
+        this.account = stream.account();
+        this.machine = stream.machine();
+        this.outbox = machine.features().outbox();
+        this.reader = new OutboxReader(stream, this::send);
+        this.answers = new Interest(account, group);
+        this.accountHash = RepublishReply.hash(account.name());
+        this.sender = Advisories.id(group.random());
     }
 
-    /** Reads the stream's configuration anew. */
-    void configure() {
-        Republish config = stream.config().republish();
-        transform = null;
-        if (config != null) {
-            try {
-                String source = config.src().isEmpty() ? ">" : Subjects.fromUtf8(config.src());
-                transform = SubjectTransform.of(source, Subjects.fromUtf8(config.dest()));
-            } catch (InvalidTransformException e) {
-                throw new IllegalStateException("stream " + stream.name() + " has an invalid republish", e);
-            }
+    @Override
+    public void start() {
+        running = true;
+        form = RepublishForm.of(machine.config());
+        // A power loss may have taken messages that were republished, and their sequences are used again.
+        if (!outbox.exists() || isAsync()) {
+            begin();
+        }
+        followOutbox();
+        window.restart(window.confirmed(), RepublishWindow.MAX_MESSAGES);
+        answers.only(Map.of(
+                RepublishReply.inbox(sender),
+                Messages.onLoop(group.loop(), (subject, _, answer) -> answered(subject, answer))));
+        if (window.sent() < outbox.last()) {
+            sendLater();
         }
     }
 
-    void republish(PublishCommand command, PublishResult result) {
-        byte[] record = command.record();
-        int headers = command.headersOffset();
-        int payload = command.payloadOffset();
-        republish(
-                Arrays.copyOfRange(record, headers, headers + command.headersLength()),
-                Arrays.copyOfRange(record, payload, payload + command.payloadLength()),
-                result);
-    }
-
-    void republish(BatchCommit command, BatchResult result) {
-        List<BatchRecord.Message> messages =
-                BatchRecord.of(command.record(), command.record().length).messages();
-        for (int i = 0; i < messages.size(); i++) {
-            if (result.messages().get(i).stored) {
-                BatchRecord.Message message = messages.get(i);
-                republish(
-                        command.headersOf(message),
-                        command.payloadOf(message),
-                        result.messages().get(i));
-            }
+    @Override
+    public void reconfigured() {
+        form = RepublishForm.of(machine.config());
+        followOutbox();
+        if (!outbox.exists()) {
+            begin();
         }
     }
 
-    /** Takes headers and payload from {@code result} instead, if the stream changed them. */
-    void republish(byte[] givenHeaders, byte[] givenPayload, PublishResult result) {
-        byte[] headers = result.payload == null ? givenHeaders : result.headers;
-        byte[] payload = result.payload == null ? givenPayload : result.payload;
-        if (transform == null) {
+    @Override
+    public void stop() {
+        logProgress();
+        running = false;
+        answers.none();
+        reader.stop();
+    }
+
+    /** A message was stored. This is also called while the feature is stopped. */
+    @Override
+    public void toRepublish(Outbox.Entry entry, boolean inOutbox) {
+        if (inOutbox) {
+            send();
             return;
         }
-        String subject = transform.apply(result.subject, account.loopContext().random()::nextInt);
-        if (subject == null) {
+        // The cluster still has a node that knows no outbox, or the outbox is about to begin.
+        RepublishForm now = running ? form : RepublishForm.of(machine.config());
+        String subject = now.subject(entry.message());
+        if (subject != null) {
+            account.republish(subject, null, now.headers(entry), now.payload(entry.message()));
+        }
+        if (running && !outbox.exists()) {
+            begin();
+        }
+    }
+
+    private boolean isAsync() {
+        return machine.config().persistMode() == PersistMode.ASYNC;
+    }
+
+    private void begin() {
+        if (form != null && !beginning && group.supports(ClusterFeature.SAFE_DEFAULTS)) {
+            beginning = true;
+            long id = (group.random().nextLong() ^ group.loop().now()) >>> 1 | 1;
+            write(Outbox.begin(id), false, () -> beginning = false);
+        }
+    }
+
+    private void followOutbox() {
+        if (producer != outbox.producer()) {
+            producer = outbox.producer();
+            told = outbox.told();
+            window.restart(outbox.confirmed(), RepublishWindow.MAX_MESSAGES);
+        }
+    }
+
+    // --- sending --------------------------------------------------------------------------------------------------
+
+    private void send() {
+        followOutbox();
+        if (!slicing && sendSlice()) {
+            sendLater();
+        }
+    }
+
+    private void sendLater() {
+        if (!slicing) {
+            slicing = true;
+            account.inSlices(() -> slicing = sendSlice());
+        }
+    }
+
+    /** Returns true if more can be sent at once. */
+    private boolean sendSlice() {
+        followOutbox();
+        for (int bytes = 0; running && form != null && account.client() != null; ) {
+            int sent = told < outbox.last() ? tellNext() : 0;
+            sent = sent > 0 || paused || window.sent() >= told || !window.hasRoomToCatchUp() ? sent : catchUp();
+            if (sent == 0) {
+                break;
+            }
+            logSoon();
+            bytes += sent;
+            if (bytes >= SLICE_BYTES) {
+                return told < outbox.last() || window.sent() < told;
+            }
+        }
+        return false;
+    }
+
+    /** Sends the next message that nobody has had. Returns its weight, or 0 if it has to be read first. */
+    private int tellNext() {
+        Outbox.Entry entry = reader.after(told);
+        if (entry == null && reader.awaits(told)) {
+            return 0;
+        }
+        boolean together = window.sent() == told && !paused && window.hasRoom();
+        told = entry == null ? outbox.last() : entry.sequence();
+        if (entry != null) {
+            publish(entry, together ? Audience.EVERYBODY : Audience.OTHERS);
+        } else if (together) {
+            window.skip(told);
+        }
+        return entry == null ? 1 : entry.bytes();
+    }
+
+    /** As {@link #tellNext}, for a message that only the account's stream lacks. */
+    private int catchUp() {
+        Outbox.Entry entry = reader.after(window.sent());
+        if (entry == null && reader.awaits(window.sent())) {
+            return 0;
+        }
+        if (entry == null || entry.sequence() > told) {
+            window.skip(told);
+            return 1;
+        }
+        publish(entry, Audience.STREAM);
+        return entry.bytes();
+    }
+
+    private void publish(Outbox.Entry entry, Audience audience) {
+        String subject = form.subject(entry.message());
+        // On these subjects, the reserved reply would make the message pass for a request of the control plane.
+        boolean numbered = subject != null && !subject.startsWith("$JS.") && !subject.startsWith("$SYS.");
+        long number = outbox.numberOf(entry.sequence());
+        long previous = 0;
+        if (audience != Audience.OTHERS) {
+            StreamSubjects target = numbered ? account.client().streamFor(subject) : null;
+            if (target != null) {
+                watch();
+                previous = window.add(entry.sequence(), number, target.name(), entry.bytes());
+            } else {
+                window.skip(entry.sequence());
+                subject = audience == Audience.STREAM ? null : subject;
+            }
+        }
+        if (subject != null) {
+            String reply = new RepublishReply(audience, sender, accountHash, producer, number, previous).subject();
+            account.republish(subject, numbered ? reply : null, form.headers(entry), form.payload(entry.message()));
+        }
+    }
+
+    // --- answers --------------------------------------------------------------------------------------------------
+
+    private void answered(String subject, byte[] answer) {
+        RepublishReply reply = RepublishReply.parse(subject);
+        if (!running
+                || reply == null
+                || reply.audience() == Audience.OTHERS
+                || reply.producer() != producer
+                || !window.awaits(reply.number())) {
             return;
         }
-        boolean headersOnly = stream.config().republish().headersOnly();
-        String lines = "Nats-Stream: " + stream.config().name() + "\r\nNats-Subject: " + Subjects.toUtf8(result.subject)
-                + "\r\nNats-Sequence: " + result.sequence + "\r\nNats-Time-Stamp: " + GoTime.format(result.timestamp)
-                + "\r\nNats-Last-Sequence: " + result.previousOnSubject + "\r\n"
-                + (headersOnly ? "Nats-Msg-Size: " + payload.length + "\r\n" : "");
-        account.republish(subject, Headers.append(headers, lines), headersOnly ? Headers.NONE : payload);
+        ApiError error = errorIn(answer);
+        if (error == null || !RepublishedMessage.isRepeatedAfter(error)) {
+            window.answered(reply.number());
+            answeredAt = group.loop().steady();
+            logSoon();
+            send();
+            group.loopContext().soon();
+        } else if (window.isOldest(reply.number(), reply.previous())) {
+            // The refusals of later messages, and those of an earlier transmission, only follow from this one.
+            rewind(error.errCode() == OwnError.PRODUCER_OUT_OF_ORDER.code() ? 0 : RETRY_NANOS);
+        }
+    }
+
+    private static ApiError errorIn(byte[] answer) {
+        try {
+            return answer.length == 0
+                    ? JsError.CLUSTER_NOT_AVAIL.of()
+                    : JetStreamJson.read(answer, PubAck.class, false).error();
+        } catch (InvalidJsonException _) {
+            return JsError.CLUSTER_NOT_AVAIL.of();
+        }
+    }
+
+    /** Sends again from the oldest unanswered message, which goes alone. */
+    private void rewind(long pauseNanos) {
+        window.restart(window.confirmed(), 1);
+        paused = true;
+        logSoon();
+        var _ = group.loop().schedule(pauseNanos, () -> {
+            paused = false;
+            send();
+            group.loopContext().soon();
+        });
+    }
+
+    /** Call before a message enters the window. */
+    private void watch() {
+        if (window.isEmpty()) {
+            answeredAt = group.loop().steady();
+        }
+        if (!watching) {
+            watching = true;
+            var _ = group.loop()
+                    .schedule(answeredAt + SILENCE_NANOS - group.loop().steady(), this::checkSilence);
+        }
+    }
+
+    private void checkSilence() {
+        watching = false;
+        if (!running || window.isEmpty()) {
+            return;
+        }
+        if (group.loop().steady() - answeredAt >= SILENCE_NANOS) {
+            rewind(0);
+        } else {
+            watch();
+        }
+    }
+
+    // --- the log --------------------------------------------------------------------------------------------------
+
+    private void logSoon() {
+        if (!logDue) {
+            logDue = true;
+            var _ = group.loop().schedule(LOG_NANOS, () -> {
+                logDue = false;
+                logProgress();
+            });
+        }
+    }
+
+    /** Proposes what the outbox does not know yet. */
+    void logProgress() {
+        if (!running || producer == 0 || producer != outbox.producer()) {
+            return;
+        }
+        // The held messages must not take the memory without which the other stream refuses them.
+        boolean releases = paused && outbox.released() < told && account.memoryRefusal(0) != null;
+        if (releases || told > outbox.told() || window.confirmed() > outbox.confirmed()) {
+            write(Outbox.progress(told, window.confirmed(), releases ? told : 0), isAsync(), () -> {});
+        }
+    }
+
+    private void write(byte[] body, boolean async, Runnable done) {
+        if (machine.isVolatile()) {
+            ByteWriter record = new ByteWriter(48).u8(RecordType.REPUBLISHED.code());
+            record.varint(machine.id()).raw(body, 0, body.length);
+            RecordApplier.applyUnlogged(machine, group.loop().now(), record.toBytes());
+            done.run();
+            return;
+        }
+        group.propose(RecordType.REPUBLISHED, machine.id(), body, new Waiter() {
+            @Override
+            public void applied(ApplyResult result) {
+                done.run();
+            }
+
+            @Override
+            public boolean async() {
+                return async;
+            }
+
+            @Override
+            public void unknown(Throwable cause) {
+                done.run();
+            }
+        });
     }
 }

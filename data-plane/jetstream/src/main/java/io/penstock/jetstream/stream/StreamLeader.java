@@ -22,6 +22,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.resend.Outbox;
 import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
@@ -440,6 +441,14 @@ public final class StreamLeader implements StreamEvents {
         features.stored(sequence, subject);
         expiry.stored();
         cleanup.stored();
+    }
+
+    @Override
+    public void toRepublish(Outbox.Entry entry, boolean inOutbox) {
+        Republisher republisher = feature(Republisher.class);
+        if (republisher != null) {
+            republisher.toRepublish(entry, inOutbox);
+        }
     }
 
     @Override

@@ -16,7 +16,9 @@ import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOwner;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.part.StatePart;
+import io.penstock.jetstream.state.resend.Outbox;
 import io.penstock.jetstream.state.schema.StoredSchemas;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.schema.Binding;
 import io.penstock.schema.Bundle;
@@ -58,6 +60,13 @@ public final class TestingStates {
 
     private static Consumer<StreamMachine> sample(StateKind kind, String subject) {
         return switch (kind) {
+            case OUTBOX ->
+                stream -> {
+                    Outbox outbox = stream.features().outbox();
+                    outbox.apply(new ByteReader(Outbox.begin(7)), 0);
+                    outbox.add(new Outbox.Entry(stream.store().load(1), 0));
+                    stream.messages().touched();
+                };
             case RECENT_PUBLISHES -> applying(RecordType.NUMBERED, numbered(subject));
             case IMPORT_PARTS ->
                 stream -> StreamCopy.takePart(stream, new StatePart(7, 5, 0, ByteBuffer.wrap(new byte[] {1, 2, 3})));

@@ -21,6 +21,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -48,12 +52,18 @@ class ResendsWireTest {
                   $SYS { users: [ { user: sys, password: sys } ] }
                   A {
                     jetstream: enabled, users: [ { user: a, password: a } ]
-                    imports: [ { stream: { account: B, subject: "out.>" }, prefix: "from" } ]
+                    imports: [ { stream: { account: B, subject: "out.>" }, prefix: "from" }
+                      { stream: { account: B, subject: "out.twice" }, prefix: "also" } ]
                   }
                   B { jetstream: enabled, users: [ { user: b, password: b } ], exports: [ { stream: "out.>" } ] }
+                  %s
                 }
                 no_auth_user: a
-                """);
+                """.formatted(
+                IntStream.range(0, 9).mapToObj(n -> """
+                        I%d { jetstream: enabled, users: [ { user: i%d, password: i%d } ]
+                          imports: [ { stream: { account: B, subject: "out.many" } } ] }
+                        """.formatted(n, n, n)).collect(Collectors.joining())));
         for (int node = 0; node < 3; node++) {
             start(node);
         }
@@ -197,6 +207,87 @@ class ResendsWireTest {
             assertStored(importer, "IMPORT", 200);
             awaitImport(exporter, importer);
             assertThat(TestingSites.received(plain)).isEqualTo(numbers(1, 200));
+        }
+    }
+
+    @Test
+    void aSubjectThatIsImportedTwiceOrByManyReachesEachStreamOnceWhenALeaderDies() throws Exception {
+        int leader = create("TWICE", "'subjects':['from.out.twice','also.out.twice']");
+        for (int n = 0; n < 9; n++) {
+            try (TestingClient importer = connect(0, "i" + n)) {
+                importer.stream("MANY", "'num_replicas':3,'subjects':['out.many']");
+            }
+        }
+        try (TestingClient exporter = connect(leader + 1, "b");
+                TestingClient importer = connect(leader + 2, "a")) {
+            awaitImport(exporter, importer);
+            killDuring(leader, 60, n -> {
+                exporter.nats().publish("out.twice", bytes("" + n));
+                exporter.nats().publish("out.many", bytes("" + n));
+            });
+
+            importer.awaitMessages("TWICE", 120);
+            assertThat(importer.texts("TWICE", 120))
+                    .isEqualTo(numbers(1, 60).stream()
+                            .flatMap(n -> Stream.of(n, n))
+                            .toList());
+        }
+        for (int n = 0; n < 9; n++) {
+            try (TestingClient importer = connect(0, "i" + n)) {
+                assertStored(importer, "MANY", 60);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a, lost.own, lost.own", "b, out.lost, from.out.lost"})
+    void aStreamRepublishesWhatItsLostLeaderDidNot(String user, String destination, String subject) throws Exception {
+        String origin = "LOST" + user;
+        String target = "FOUND" + user;
+        create(target, "'subjects':['%s']".formatted(subject));
+        int leader;
+        try (TestingClient owner = connect(0, user)) {
+            owner.stream(
+                    origin,
+                    "'num_replicas':3,'max_msgs':1,'republish':{'src':'%s','dest':'%s'}"
+                            .formatted(origin, destination));
+            leader = Integer.parseInt(owner.require("STREAM.INFO." + origin, "")
+                    .at("/cluster/leader")
+                    .asText()
+                    .substring(1));
+        }
+        try (TestingClient publisher = connect(leader + 1, user);
+                TestingClient atLeader = connect(leader, user);
+                TestingClient exporter = connect(leader + 1, "b");
+                TestingClient reader = connect(leader + 2, "a")) {
+            Subscription plain = reader.nats().subscribe(subject);
+            awaitImport(exporter, reader);
+            IntFunction<Headers> id = n -> new Headers().put("Nats-Msg-Id", origin + n);
+            List<Integer> followers = List.of((leader + 1) % 3, (leader + 2) % 3);
+            for (int follower : followers) {
+                nodes.node(follower).signal("STOP");
+            }
+            pace(1, 20, n -> atLeader.nats().publish(origin, id.apply(n), bytes("" + n)));
+            nodes.node(leader).kill();
+            for (int follower : followers) {
+                nodes.node(follower).signal("CONT");
+            }
+            nodes.node(leader).awaitExit();
+            start(leader);
+            nodes.awaitReady();
+            for (int n = 1; n <= 25; n++) {
+                assertThat(publisher
+                                .nats()
+                                .request(origin, id.apply(n), bytes("" + n), ANSWER)
+                                .getData())
+                        .asString()
+                        .doesNotContain("error");
+            }
+
+            assertStored(reader, target, 25);
+            Message first = plain.nextMessage(ANSWER);
+            assertThat(first.getReplyTo()).isNull();
+            assertThat(first.getHeaders().keySet()).allMatch(name -> name.startsWith("Nats-"));
         }
     }
 

@@ -10,6 +10,8 @@ import java.util.List;
  * <p>A checkpoint keeps every kind, and so does a repair, which copies one. Each kind lists the transfers that drop it.
  */
 public enum StateKind {
+    /** A restored or promoted stream republishes only what it stores itself. */
+    OUTBOX(14, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
     /** They describe one stream's log. A promoted standby notes those of its last cut in its metadata. */
     EPOCHS(13, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
     /** A backup only notes that there are some, and its restore finds them again. */

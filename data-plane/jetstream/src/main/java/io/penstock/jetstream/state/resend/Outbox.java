@@ -1,0 +1,214 @@
+package io.penstock.jetstream.state.resend;
+
+import io.penstock.jetstream.state.feature.OptionalState;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.StoredMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * How far a stream's messages are republished, so that the next leader continues there. It holds the newest unconfirmed
+ * messages itself, because the stream may replace or remove them first. Older ones are read from the store.
+ *
+ * <p>A record's body is {@code 0 | producer} to begin, or {@code 1 | told | confirmed | released} for progress.
+ */
+public final class Outbox implements OptionalState {
+    /** Bounds the held messages, but for the newest one. */
+    public static final int MAX_HELD_BYTES = 4 << 20;
+
+    private static final int ENTRY_BYTES = 192;
+
+    /** More than the messages that a power loss can take. */
+    private static final long EPOCH_STEP = 1L << 32;
+
+    /** @param previousOnSubject the sequence of the message before it on its subject, or 0 */
+    public record Entry(StoredMessage message, long previousOnSubject) {
+        public long sequence() {
+            return message.sequence();
+        }
+
+        public int bytes() {
+            return ENTRY_BYTES + message.subject().length() + message.headers().length + message.payload().length;
+        }
+    }
+
+    private final TreeMap<Long, Entry> held = new TreeMap<>();
+    private long heldBytes;
+    private long producer;
+    private long last;
+    private long told;
+    private long confirmed;
+    private long released;
+
+    /** Counts the starts after which sequences may be used again. Those up to {@link #epochAfter} have the one before. */
+    private long epoch;
+
+    private long epochAfter;
+
+    /** @param producer a positive random number */
+    public static byte[] begin(long producer) {
+        return new ByteWriter(16).bool(false).int64(producer).toBytes();
+    }
+
+    public static byte[] progress(long told, long confirmed, long released) {
+        return new ByteWriter(32)
+                .bool(true)
+                .varint(told)
+                .varint(confirmed)
+                .varint(released)
+                .toBytes();
+    }
+
+    public void apply(ByteReader in, long lastSequence) {
+        if (in.bool()) {
+            told = Math.clamp(in.varint(), told, last);
+            confirmed = Math.clamp(in.varint(), confirmed, told);
+            release(Math.clamp(in.varint(), confirmed, told));
+        } else if (!exists()) {
+            producer = in.int64();
+            last = lastSequence;
+            told = last;
+            confirmed = last;
+            released = last;
+        } else if (confirmed >= epochAfter) {
+            // An unconfirmed message keeps its number, so only two epochs can be open.
+            epoch++;
+            epochAfter = last;
+        }
+    }
+
+    /** Returns false if the stream keeps no account of the message. */
+    public boolean add(Entry entry) {
+        if (!exists() || entry.sequence() <= last) {
+            return false;
+        }
+        last = entry.sequence();
+        hold(entry);
+        while (heldBytes > MAX_HELD_BYTES && held.size() > 1) {
+            release(held.firstKey());
+        }
+        return true;
+    }
+
+    private void hold(Entry entry) {
+        held.put(entry.sequence(), entry);
+        heldBytes += entry.bytes();
+    }
+
+    private void release(long upTo) {
+        released = Math.max(released, upTo);
+        while (!held.isEmpty() && held.firstKey() <= upTo) {
+            heldBytes -= held.pollFirstEntry().getValue().bytes();
+        }
+    }
+
+    /** Drops the copy of an erased message. */
+    public void erased(long sequence) {
+        Entry entry = held.remove(sequence);
+        heldBytes -= entry == null ? 0 : entry.bytes();
+    }
+
+    public void clear() {
+        held.clear();
+        heldBytes = 0;
+        producer = 0;
+        last = 0;
+        told = 0;
+        confirmed = 0;
+        released = 0;
+        epoch = 0;
+        epochAfter = 0;
+    }
+
+    public boolean exists() {
+        return producer != 0;
+    }
+
+    /** Identifies the stream to those that store its messages. */
+    public long producer() {
+        return producer;
+    }
+
+    /** The producer's number for a message that is not confirmed. */
+    public long numberOf(long sequence) {
+        return sequence + EPOCH_STEP * (sequence > epochAfter ? epoch : epoch - 1);
+    }
+
+    /** The last sequence to republish. */
+    public long last() {
+        return last;
+    }
+
+    /** Subscribers were sent everything up to this sequence. */
+    public long told() {
+        return told;
+    }
+
+    /** The account's streams have answered for everything up to this sequence. */
+    public long confirmed() {
+        return confirmed;
+    }
+
+    /** Messages up to this sequence are only in the store. */
+    public long released() {
+        return released;
+    }
+
+    /** The first held message behind a sequence, or null. */
+    public Entry after(long sequence) {
+        Map.Entry<Long, Entry> next = held.higherEntry(sequence);
+        return next == null ? null : next.getValue();
+    }
+
+    @Override
+    public boolean checkInvariants() {
+        assert confirmed <= told && told <= last : confirmed + " confirmed, " + told + " told, " + last + " stored";
+        assert held.isEmpty() || held.firstKey() > released : "a released message is held";
+        return true;
+    }
+
+    @Override
+    public long digest(long start) {
+        long sum = ((start * 31 + producer) * 31 + last) * 31 + told;
+        return ((sum * 31 + confirmed) * 31 + heldBytes) * 31 + epoch;
+    }
+
+    @Override
+    public long memoryBytes() {
+        return ENTRY_BYTES + heldBytes;
+    }
+
+    @Override
+    public Consumer<ByteWriter> freeze() {
+        ByteWriter head = new ByteWriter(64).int64(producer).varint(last).varint(told);
+        head.varint(confirmed).varint(released).varint(epoch).varint(epochAfter);
+        List<Entry> entries = List.copyOf(held.values());
+        return out -> {
+            out.raw(head).varint(entries.size());
+            for (Entry entry : entries) {
+                StoredMessage message = entry.message;
+                out.varint(message.sequence()).varint(message.timestampNanos()).latin(message.subject());
+                out.block(message.headers()).block(message.payload()).varint(entry.previousOnSubject);
+            }
+        };
+    }
+
+    @Override
+    public void decode(ByteReader in) {
+        clear();
+        producer = in.int64();
+        last = in.varint();
+        told = in.varint();
+        confirmed = in.varint();
+        released = in.varint();
+        epoch = in.varint();
+        epochAfter = in.varint();
+        for (long left = in.varint(); left > 0; left--) {
+            StoredMessage message = new StoredMessage(in.varint(), in.varint(), in.latin(), in.block(), in.block());
+            hold(new Entry(message, in.varint()));
+        }
+    }
+}
