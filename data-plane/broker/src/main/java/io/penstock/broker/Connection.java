@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.protocol.Subjects;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.permission.Permissions;
 import java.time.Instant;
@@ -13,6 +14,11 @@ import java.util.Set;
  */
 public interface Connection {
     String PULL_PREFIX = "$JS.API.CONSUMER.MSG.NEXT.";
+
+    /** {@link #PULL_PREFIX} as a client writes it that names a JetStream domain. */
+    static String pullPrefix(String domain) {
+        return "$JS." + Subjects.fromUtf8(domain) + PULL_PREFIX.substring("$JS".length());
+    }
 
     /** The cid: unique on this server, rising from 1. */
     long id();

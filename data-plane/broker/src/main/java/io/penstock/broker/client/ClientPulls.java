@@ -1,5 +1,6 @@
 package io.penstock.broker.client;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.penstock.broker.Connection;
@@ -50,6 +51,9 @@ final class ClientPulls implements InboxPulls.Streams {
     private final ClientConnection connection;
     final PulledConsumers consumers;
 
+    /** How a pull begins that names this node's domain; null without one. */
+    private final byte[] domainPull;
+
     /** By sid. */
     private final Map<String, Inbox> inboxes = new HashMap<>(0);
 
@@ -75,13 +79,18 @@ final class ClientPulls implements InboxPulls.Streams {
 
     ClientPulls(ClientConnection connection) {
         this.connection = connection;
+        String domain = connection.context.node().identity().domain();
+        this.domainPull = domain == null ? null : Connection.pullPrefix(domain).getBytes(ISO_8859_1);
         this.consumers = new PulledConsumers(connection.memory);
         this.restarts = new OrderedRestarts(connection.memory::tryCharge, connection.memory::release);
     }
 
-    /** Notes a request that is about to be routed. If it is a pull, the message gets its ticket. */
+    /** Notes a request that is about to be routed. If it is a pull, the message gets its ticket, and loses this node's domain. */
     void note(Envelope message) {
         Slice subject = message.subjectSlice();
+        if (domainPull != null && subject.startsWith(domainPull) && connection.publisher.account().jetStream() != null) {
+            message.setSubject(Connection.PULL_PREFIX + message.route().substring(domainPull.length));
+        }
         int length = subject.length() - PULL.length;
         if (length > 0 && length <= MAX_NAME_BYTES && subject.startsWith(PULL)) {
             consumers.add(message.route().substring(PULL.length));
@@ -248,7 +257,7 @@ final class ClientPulls implements InboxPulls.Streams {
             message.setReply(pull.reply());
             message.content().set(pull.ticket().withReceived(pull.kind().headers()), pull.body());
             message.setPull(pull.ticket());
-            if (!publisher.mayRepeat(message)) {
+            if (!publisher.mayRepeat(message, withDomain(pull.subject()))) {
                 pull.ticket().forget();
                 connection.refuse(ErrorText.publishDenied(pull.subject()));
             } else if (publisher.route(message) == 0) {
@@ -259,11 +268,16 @@ final class ClientPulls implements InboxPulls.Streams {
         }
     }
 
+    private String withDomain(String subject) {
+        return domainPull == null ? subject : new String(domainPull, ISO_8859_1) + subject.substring(PULL.length);
+    }
+
     /** A completed pull gets no heartbeats from the leader. The Java client would then discard messages that stay held. */
     void sendHeartbeats() {
         for (Inbox inbox : List.copyOf(inboxes.values())) {
-            PullAction.Status heartbeat = inbox.pulls.heartbeat();
-            if (heartbeat != null && connection.workerHolds.holdsFor(inbox.subscription.sid())) {
+            String last = connection.workerHolds.lastDelivery(inbox.subscription.sid());
+            PullAction.Status heartbeat = last == null ? null : inbox.pulls.heartbeat(last);
+            if (heartbeat != null) {
                 perform(heartbeat);
             }
         }

@@ -79,6 +79,9 @@ public final class HoldTable {
 
         int size;
 
+        /** The ack subject of the newest delivery. */
+        String last;
+
         boolean hasBegun(Entry entry) {
             return !line.containsKey(entry.number)
                     || line.firstEntry().getValue().job().equals(entry.job());
@@ -113,6 +116,7 @@ public final class HoldTable {
         Batch batch = bySid.computeIfAbsent(sid, _ -> new Batch());
         Entry entry = Entry.of(mark, sid, ++deliveries, now, now);
         batch.size++;
+        batch.last = mark.ackSubject();
         batch.line.put(entry.number, entry);
         put(entry);
         Entry first = batch.line.firstEntry().getValue();
@@ -185,8 +189,9 @@ public final class HoldTable {
         }
     }
 
-    boolean holdsFor(String sid) {
-        return bySid.containsKey(sid);
+    String lastDelivery(String sid) {
+        Batch batch = bySid.get(sid);
+        return batch == null ? null : batch.last;
     }
 
     /** Makes every message due for its return, because the worker is gone. */

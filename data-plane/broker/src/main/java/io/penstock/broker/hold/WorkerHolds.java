@@ -95,8 +95,9 @@ public final class WorkerHolds implements MemoryHolder {
         }
     }
 
-    public synchronized boolean holdsFor(String sid) {
-        return table != null && table.holdsFor(sid);
+    /** The ack subject of a subscription's last delivery, or null if none of its messages is held. */
+    public synchronized String lastDelivery(String sid) {
+        return table == null ? null : table.lastDelivery(sid);
     }
 
     public synchronized void close(ClosedReason reason) {

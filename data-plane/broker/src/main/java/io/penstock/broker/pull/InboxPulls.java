@@ -284,8 +284,8 @@ public final class InboxPulls {
     }
 
     /** A heartbeat for the last request, or null if it asked for none. */
-    public Status heartbeat() {
-        return heartbeatReply == null ? null : Status.heartbeat(heartbeatReply);
+    public Status heartbeat(String lastAckSubject) {
+        return heartbeatReply == null ? null : Status.heartbeat(heartbeatReply, lastAckSubject);
     }
 
     /** The number of requests, which the work of most methods follows. */

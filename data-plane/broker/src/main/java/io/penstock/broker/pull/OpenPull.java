@@ -317,10 +317,6 @@ final class OpenPull {
                 resent.getFirst().since = ticket.since;
             }
         }
-        if (resent.stream().anyMatch(ticket -> ticket.request.idleHeartbeat() > 0)) {
-            // The next leader's first heartbeat comes a whole interval later.
-            actions.add(Status.heartbeat(reply));
-        }
         for (PullTicket ticket : resent) {
             actions.add(new Resend(subject, reply, PullBody.write(ticket.request), Resent.ADDS, ticket));
             requests.add(ticket);

@@ -10,8 +10,11 @@ public sealed interface PullAction {
 
     /** Sends the client a header block without a payload. */
     record Status(String reply, String block) implements PullAction {
-        static Status heartbeat(String reply) {
-            return new Status(reply, "NATS/1.0 100 Idle Heartbeat\r\n\r\n");
+        /** @param ackSubject of the last delivery. It ends in the stream sequence, the consumer sequence and two more numbers */
+        static Status heartbeat(String reply, String ackSubject) {
+            String[] tokens = ackSubject.split("\\.", -1);
+            return new Status(reply, "NATS/1.0 100 Idle Heartbeat\r\nNats-Last-Consumer: " + tokens[tokens.length - 3]
+                    + "\r\nNats-Last-Stream: " + tokens[tokens.length - 4] + "\r\n\r\n");
         }
 
         /** Every client library pulls again after this status. */

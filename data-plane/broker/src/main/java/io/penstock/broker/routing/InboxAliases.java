@@ -30,6 +30,9 @@ public final class InboxAliases {
     private final Connection connection;
     private final String domain;
 
+    /** How a pull begins that names the domain; without one, as any other. */
+    private final byte[] domainPull;
+
     /** How many subscriptions with an alias begin with each inbox, such as {@code _INBOX.abc}. */
     private final Map<String, Integer> inboxes = new HashMap<>();
 
@@ -48,6 +51,7 @@ public final class InboxAliases {
     public InboxAliases(Connection connection, String domain) {
         this.connection = connection;
         this.domain = domain;
+        this.domainPull = domain == null ? PULL : Connection.pullPrefix(domain).getBytes(ISO_8859_1);
     }
 
     /**
@@ -109,9 +113,9 @@ public final class InboxAliases {
         message.content().dropTail();
     }
 
-    private static boolean isFollowed(Envelope message) {
+    private boolean isFollowed(Envelope message) {
         Slice subject = message.subjectSlice();
-        return subject.startsWith(PULL) || (AuthorityRules.isAck(subject) && AuthorityRules.isPull(message));
+        return subject.startsWith(PULL) || subject.startsWith(domainPull) || (AuthorityRules.isAck(subject) && AuthorityRules.isPull(message));
     }
 
     private boolean isOwn(Slice reply) {

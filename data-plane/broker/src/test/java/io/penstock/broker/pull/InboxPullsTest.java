@@ -135,7 +135,6 @@ class InboxPullsTest implements InboxPulls.Streams {
         assertThat(resume(null)).isEmpty();
         assertThat(resume(SECOND))
                 .containsExactly(
-                        "100 Idle Heartbeat",
                         "{'expires':20000000000,'batch':7,'max_bytes':4700,'idle_heartbeat':10000000000,"
                                 + "'group':'g','priority':2}");
         assertThat(inbox.waitsForLeader()).isFalse();
@@ -440,5 +439,13 @@ class InboxPullsTest implements InboxPulls.Streams {
 
         lose("n1");
         assertThat(resume(SECOND)).hasSize(InboxPulls.MAX_REQUESTS);
+    }
+
+    @Test
+    void theNodesOwnHeartbeatNamesTheLastDelivery() throws Exception {
+        pull("{'batch':1,'expires':30000000000,'idle_heartbeat':15000000000}");
+
+        assertThat(inbox.heartbeat("$JS.ACK.S.c.1.70.5.1234.0").block())
+                .isEqualTo("NATS/1.0 100 Idle Heartbeat\r\nNats-Last-Consumer: 5\r\nNats-Last-Stream: 70\r\n\r\n");
     }
 }

@@ -65,7 +65,7 @@ public final class ConsumerConfigRules {
      */
     public ConsumerConfig check(ConsumerConfig given, ConsumerConfig stored, ListRules lists) {
         lists.check(given, stored);
-        ConsumerConfig config = defaults(given);
+        ConsumerConfig config = defaults(withOneStart(given));
         names(config);
         replicas(config);
         waits(config);
@@ -85,6 +85,22 @@ public final class ConsumerConfigRules {
         Map<String, String> metadata = StreamConfigRules.withoutOurs(config.metadata());
         return ConsumerRules.withRequiredLevel(
                 config.toBuilder().metadata(metadata).build());
+    }
+
+    /**
+     * nats.js and nats.py leave the start time in when they create an ordered consumer again behind its last message. They ask
+     * for sequence 1 if they have had none, and then the time still holds.
+     */
+    private static ConsumerConfig withOneStart(ConsumerConfig c) {
+        if (!ConsumerRules.isOrderedReader(c)
+                || c.deliverPolicy() != DeliverPolicy.BY_START_SEQUENCE
+                || c.optStartSeq() == 0
+                || c.optStartTime() == null) {
+            return c;
+        }
+        return c.optStartSeq() == 1
+                ? c.toBuilder().deliverPolicy(DeliverPolicy.BY_START_TIME).optStartSeq(0).build()
+                : c.toBuilder().optStartTime(null).build();
     }
 
     private ConsumerConfig defaults(ConsumerConfig c) {

@@ -325,6 +325,11 @@ public final class ConsumerLeader {
         }
     }
 
+    /** The headers of a heartbeat. */
+    public byte[] idleHeartbeat() {
+        return delivery.idleHeartbeat();
+    }
+
     boolean hasBacklogBeyond(byte[] pull) {
         return delivery.hasBacklogBeyond(pull);
     }

@@ -330,23 +330,8 @@ final class RegionCalls {
     /** Has another region answer the client, or tells the client why it cannot. */
     void forward(ApiCall call, String type, String region) {
         if (!send(call.account(), region, Request.of(call))) {
-            Responder.error(call, type, resumesWatcher(call) ? temporary(unreachable(region)) : unreachable(region));
+            Responder.error(call, type, unreachable(region));
         }
-    }
-
-    /** Whether a client creates its ordered consumer again, as it does after missed heartbeats. */
-    private static boolean resumesWatcher(ApiCall call) {
-        if (!call.subject().startsWith(API + "CONSUMER.CREATE.") || call.management()) {
-            return false;
-        }
-        String body = new String(call.body(), StandardCharsets.ISO_8859_1);
-        return body.contains("\"flow_control\"") && body.contains("\"opt_start_seq\"");
-    }
-
-    /** nats.go tries again after this code, but ends a watcher for good when its stream is offline. */
-    private static ApiError temporary(ApiError error) {
-        return new ApiError(
-                JsError.CLUSTER_NOT_AVAIL.httpCode(), JsError.CLUSTER_NOT_AVAIL.code(), error.description());
     }
 
     /** Asks a region, which may be this one, for its part of an answer. {@code done} gets null without one. */

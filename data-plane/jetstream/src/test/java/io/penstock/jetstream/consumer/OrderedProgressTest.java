@@ -160,4 +160,54 @@ class OrderedProgressTest {
         }
         assertThat(node.payloads("S")).hasSizeLessThan(5);
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0", "20"})
+    void theNextLeaderAnswersAResentPullWithAHeartbeatThatNamesTheLastDelivery(String received) {
+        create(ORDERED);
+        read(20);
+        nodes.cluster.run(SECOND);
+        killLeader();
+
+        Message first = nodes.request(SECOND, "$JS.API.CONSUMER.MSG.NEXT.S.c",
+                "{\"batch\":1,\"expires\":30000000000,\"idle_heartbeat\":15000000000}",
+                Resent.HEADER, "ADDS", Resent.RECEIVED_HEADER, received);
+
+        assertThat(first.headers())
+                .isEqualTo("NATS/1.0 100 Idle Heartbeat\r\nNats-Last-Consumer: 20\r\nNats-Last-Stream: 20\r\n\r\n");
+    }
+
+    private static String bothStarts(int sequence, String time) {
+        return ORDERED + ",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%d,\"opt_start_time\":\"%s\"".formatted(sequence, time);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"2001-01-01T00:00:00Z", "2101-01-01T00:00:00Z"})
+    void aReaderThatBeganAtATimeGoesOnAtItsSequence(String time) {
+        create(ORDERED);
+        nodes.api("CONSUMER.DELETE.S.c", "");
+
+        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(bothStarts(7, time))))).isZero();
+        assertThat(nodes.pull("S", "c", "1").await(SECOND).payload()).isEqualTo("m7");
+    }
+
+    @Test
+    void aReaderThatHasHadNoMessageGetsNoneFromBeforeItsTime() {
+        create(ORDERED);
+        nodes.api("CONSUMER.DELETE.S.c", "");
+        nodes.send("s", null, "new");
+        nodes.cluster.run(SECOND);
+        String time = nodes.api("STREAM.INFO.S", "").at("/state/last_ts").asText();
+
+        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(bothStarts(1, time))))).isZero();
+        assertThat(nodes.pull("S", "c", "1").await(SECOND).payload()).isEqualTo("new");
+    }
+
+    @Test
+    void aDurableConsumerHasOneStart() {
+        nodes.create("S", "\"subjects\":[\"s\"]");
+        String durable = bothStarts(7, "2001-01-01T00:00:00Z") + ",\"durable_name\":\"c\"";
+
+        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(durable)))).isEqualTo(10094);
+    }
 }

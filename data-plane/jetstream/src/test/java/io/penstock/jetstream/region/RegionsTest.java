@@ -242,15 +242,13 @@ class RegionsTest {
         for (JsonNode answer : List.of(
                 east.api("STREAM.INFO.W", ""),
                 east.api("CONSUMER.INFO.W.c", ""),
-                east.api("CONSUMER.CREATE.W.c", "{}"),
                 east.create("W", "'subjects':['w']"),
                 east.api("west", "STREAM.INFO.W", ""))) {
             assertThat(error(answer)).isEqualTo(10194);
             assertThat(description(answer)).isEqualTo("stream is offline: region \"west\" is unreachable");
         }
         assertThat(error(east.create("X", "'subjects':['w']"))).isEqualTo(10065);
-        String watcher = "{\"config\":{\"flow_control\":true,\"opt_start_seq\":7}}";
-        assertThat(error(east.api("CONSUMER.CREATE.W.c", watcher))).isEqualTo(10008);
+        assertThat(error(east.api("CONSUMER.CREATE.W.c", "{}"))).isEqualTo(10023);
         assertThat(description(east.create("X", "'placement':{'cluster':'west'}")))
                 .endsWith("region \"west\" is unreachable");
         JsonNode list = east.ok("STREAM.LIST", "");

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class OpenPullsWireTest {
     enum Fault {
         KILL(3),
+        KILL_UNDER_A_DOMAIN(3),
         FREEZE(3),
         STOP(3),
         STEP_DOWN(3),
@@ -42,6 +43,7 @@ class OpenPullsWireTest {
     @BeforeAll
     void form(@TempDir Path directory) throws Exception {
         nodes = new TestingProcessCluster(directory, 3, null, null);
+        nodes.jetStream("domain: hub");
         nodes.startAll();
     }
 
@@ -66,7 +68,7 @@ class OpenPullsWireTest {
             Subscription inbox = worker.nats().subscribe("worker." + stream);
             worker.nats()
                     .publish(
-                            "$JS.API.CONSUMER.MSG.NEXT." + stream + ".w",
+                            (fault == Fault.KILL_UNDER_A_DOMAIN ? "$JS.hub" : "$JS") + ".API.CONSUMER.MSG.NEXT." + stream + ".w",
                             inbox.getSubject(),
                             TestingSites.bytes("{\"batch\":5,\"expires\":600000000000}"));
             expect(inbox, 1, 2);
@@ -96,7 +98,7 @@ class OpenPullsWireTest {
     private void inflict(Fault fault, TestingClient client, int leader, int home) throws Exception {
         String stream = fault.name();
         switch (fault) {
-            case KILL, KILL_THE_ONLY_REPLICA -> {
+            case KILL, KILL_UNDER_A_DOMAIN, KILL_THE_ONLY_REPLICA -> {
                 nodes.kill(leader);
                 nodes.start(leader);
             }

@@ -156,11 +156,22 @@ public final class ConsumerRequests {
             refusePull(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
         } else if (config.deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
             refusePull(call, "412 Required Api Level", "");
-        } else if (wouldBreakOrder(call, owner, name, config)) {
+        } else {
+            pull(call, owner, stream, name, config);
+        }
+    }
+
+    private static void pull(ApiCall call, StreamLeader owner, String stream, String name, ConsumerConfig config)
+            throws InvalidJsonException {
+        Resent resent = Resent.parse(Headers.value(call.headers(), Resent.HEADER));
+        if (resent == Resent.ADDS && PullBody.parse(call.body()).idleHeartbeat() > 0) {
+            // The client has heard nothing since its leader was lost, and the next heartbeat is a whole interval away.
+            call.account().send(call.reply(), null, consumer(owner, name).idleHeartbeat(), Headers.NONE);
+        }
+        if (wouldBreakOrder(call, owner, name, config)) {
             timeOut(call);
         } else {
             long recipient = Recipient.parse(Headers.value(call.headers(), Recipient.HEADER));
-            Resent resent = Resent.parse(Headers.value(call.headers(), Resent.HEADER));
             owner.ledConsumers().pull(call.askedName(stream), name, call.reply(), recipient, resent, call.body());
         }
     }

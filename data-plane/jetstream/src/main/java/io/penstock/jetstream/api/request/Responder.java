@@ -74,7 +74,17 @@ public final class Responder {
     }
 
     public static void error(ApiCall call, String type, ApiError error) {
-        send(call, error, error(type, error));
+        ApiError told = type.equals("consumer_create_response") && !call.management() ? retried(error) : error;
+        send(call, told, error(type, told));
+    }
+
+    /** Libraries close a watcher for good if its stream is offline, but create its consumer again after 10023. */
+    private static ApiError retried(ApiError error) {
+        if (error.errCode() != JsError.STREAM_OFFLINE.code() && error.errCode() != JsError.STREAM_OFFLINE_REASON.code()) {
+            return error;
+        }
+        ApiError again = JsError.INSUFFICIENT_RESOURCES.of();
+        return new ApiError(again.code(), again.errCode(), again.description() + ": " + error.description());
     }
 
     /** Answers a request whose handler threw. */

@@ -548,4 +548,8 @@ public final class Delivery {
     private ConsumerConfig config() {
         return live().config();
     }
+
+    public byte[] idleHeartbeat() {
+        return Outgoing.idleHeartbeat(progress.live(), "");
+    }
 }

@@ -275,4 +275,19 @@ class RequestTakeoverTest {
         assertThat(messages()).isEqualTo(2);
         assertThat(purged).singleElement().matches(answer -> answer.payload().contains("10008"));
     }
+
+    @Test
+    void aWatcherWhoseBucketsOnlyNodeIsAwayIsToldToAskAgain() {
+        cluster.api("STREAM.CREATE.KV_B", "{\"name\":\"KV_B\",\"subjects\":[\"$KV.B.>\"]}");
+        cluster.nodes.run(SECOND);
+        cluster.crash(cluster.leader("KV_B"), false);
+        cluster.nodes.run(10 * SECOND);
+
+        List<Message> create = send("$JS.API.CONSUMER.CREATE.KV_B", "{\"stream_name\":\"KV_B\",\"config\":{}}");
+        List<Message> info = send("$JS.API.STREAM.INFO.KV_B", "");
+        cluster.nodes.run(3 * SECOND);
+
+        assertThat(create).singleElement().matches(answer -> answer.payload().contains("\"code\":503,\"err_code\":10023"));
+        assertThat(info).singleElement().matches(answer -> answer.payload().contains("10118"));
+    }
 }
