@@ -228,6 +228,10 @@ func (k keyRule) Fault(value string) string {
 		return ""
 	}
 	compact := strings.Join(strings.Fields(value), "")
+	// A long post-quantum key has the look of a seed somewhere inside it.
+	if upper := strings.ToUpper(compact); !strings.HasPrefix(upper, "S") && nkeys.Algorithm(upper).IsPostQuantum() {
+		return "Post-quantum keys (ML-DSA, X-Wing) are not supported. Use an Ed25519 or X25519 key."
+	}
 	if seedForm.MatchString(compact) {
 		return SeedFault
 	}

@@ -57,8 +57,8 @@ func TestSeedIsNotRepeated(t *testing.T) {
 func TestAKeyOfAnotherAlgorithmIsRefused(t *testing.T) {
 	pair, _ := nkeys.CreateUser(nkeys.AlgMLDSA44)
 	public, _ := pair.PublicKey()
-	if UserKey.Fault(public) == "" {
-		t.Error("an ML-DSA key is taken")
+	if fault := UserKey.Fault(public); !strings.HasPrefix(fault, "Post-quantum keys") {
+		t.Errorf("an ML-DSA key gets %q", fault)
 	}
 }
 

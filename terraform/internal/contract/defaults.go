@@ -10,10 +10,10 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 	switch schema {
 	case "Stream":
 		return map[string]any{"subjects": []any{x.body["name"]}, "num_replicas": float64(1), "duplicate_window": "2m", "compression": "none",
-			"metadata": map[string]any{"_nats.ver": "2.15.3"}, "deletion_protection": false}
+			"metadata": map[string]any{"_nats.ver": "2.15.4"}, "deletion_protection": false}
 	case "Consumer":
 		return map[string]any{"durable_name": x.body["name"], "ack_wait": "30s", "max_deliver": float64(-1), "max_ack_pending": float64(1000),
-			"metadata": map[string]any{"_nats.ver": "2.15.3"}}
+			"metadata": map[string]any{"_nats.ver": "2.15.4"}}
 	case "KvBucket":
 		return map[string]any{"num_replicas": float64(1), "history": float64(1), "stream_name": "KV_" + text(x.body["name"])}
 	case "ObjectBucket":

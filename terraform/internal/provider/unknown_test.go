@@ -85,7 +85,7 @@ func TestNullAndEmptyMeanTheSame(t *testing.T) {
 	}
 	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config("keepers = {}\ntimeouts = {}", `{ a = "1", b = null }`)},
-		{Config: config("", `{ a = null, b = "2" }`), Check: f.onServer("/streams", "S", `{"_nats.ver":"2.15.3","b":"2"}`, "metadata")},
+		{Config: config("", `{ a = null, b = "2" }`), Check: f.onServer("/streams", "S", `{"_nats.ver":"2.15.4","b":"2"}`, "metadata")},
 	}})
 	if rotations := len(f.Calls("POST", "/actions/rotate")); rotations != 0 {
 		t.Errorf("the credential was rotated %d times", rotations)

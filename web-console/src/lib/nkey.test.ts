@@ -34,6 +34,10 @@ describe('public user keys', () => {
     expect(pasted.filter((text) => !looksLikeSeed(text))).toEqual([]);
     expect(looksLikeSeed(`UDSUA${KEY.slice(5)}`)).toBe(false);
   });
+  it('names a post-quantum key, and takes only its seed for a seed', () => {
+    expect(userKeyProblem(`UPQ2${'SUA'.repeat(700)}`)).toContain('Post-quantum keys');
+    expect(userKeyProblem(`SUPQ2${'B'.repeat(56)}`)).toContain('This is a seed');
+  });
   it('refuses keys of other kinds', () => {
     expect(userKeyProblem(`A${KEY.slice(1)}`)).toContain('starts with U');
   });

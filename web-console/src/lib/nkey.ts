@@ -35,7 +35,18 @@ export type KeyKind = keyof typeof KEY_PREFIXES;
 /** Finds a seed in any case, with spaces, cut short, or within other text. */
 export function looksLikeSeed(text: string): boolean {
   const packed = text.replace(/\s/g, '').toUpperCase();
-  return /(^|[^A-Z0-9])S[UAONCX]A[A-Z2-7]{17}|S[UAONCX]A[A-Z2-7]{55}|NKEYSEED/.test(packed);
+  // A long post-quantum public key has the look of a seed somewhere inside it.
+  if (isPostQuantum(packed)) return false;
+  return /(^|[^A-Z0-9])S[UAONCX](A|PQ[235W])[A-Z2-7]{17}|S[UAONCX]A[A-Z2-7]{55}|NKEYSEED/.test(packed);
+}
+
+const isPostQuantum = (text: string) => /^[OAUNCX]PQ[235W][A-Z2-7]{52,}$/i.test(text.replace(/\s/g, ''));
+
+/** Why a post-quantum public key cannot be used; null for any other text. */
+export function postQuantumProblem(text: string): string | null {
+  return isPostQuantum(text)
+    ? 'Post-quantum keys (ML-DSA, X-Wing) are not supported. Use an Ed25519 or X25519 key.'
+    : null;
 }
 
 /** Why text is not a public nkey of this kind; null when it is one. The text of a seed is never repeated. */
@@ -46,7 +57,10 @@ export function publicKeyProblem(text: string, kind: KeyKind): string | null {
   if (looksLikeSeed(key))
     return `This is a seed. Keep it: only the public key, which starts with ${prefix}, goes here.`;
   if (!key.startsWith(prefix) || !/^[A-Z2-7]{56}$/.test(key))
-    return `A public ${kind} nkey is 56 characters long, starts with ${prefix} and has capital letters and 2 to 7.`;
+    return (
+      postQuantumProblem(key) ??
+      `A public ${kind} nkey is 56 characters long, starts with ${prefix} and has capital letters and 2 to 7.`
+    );
   const raw = decode(key);
   if (!raw || raw.length < 35) return 'These characters do not decode to a key.';
   const given = (raw[33] as number) | ((raw[34] as number) << 8);

@@ -1,5 +1,6 @@
 import type { Account, Export, ExportCreate, Import, ImportCreate } from '../api/types';
 import { shortKey } from '../lib/format';
+import { postQuantumProblem } from '../lib/nkey';
 import { slugProblem } from '../lib/roles';
 import { subjectProblem } from '../lib/subject';
 import { readCount, readPercent } from '../lib/typed/count';
@@ -141,7 +142,7 @@ export function importErrors(form: ImportForm, taken: readonly string[]): Import
   const name = slugProblem(form.name) ?? (taken.includes(form.name) ? `${form.name} exists already.` : null);
   if (name) errors.name = name;
   if (form.from === 'account' && !form.account) errors.account = 'Choose the account that exports.';
-  if (form.from === 'key' && !/^A[A-Z2-7]{55}$/.test(form.publicKey.trim())) errors.publicKey = 'A public account key is 56 characters long and starts with A.';
+  if (form.from === 'key' && !/^A[A-Z2-7]{55}$/.test(form.publicKey.trim())) errors.publicKey = postQuantumProblem(form.publicKey) ?? 'A public account key is 56 characters long and starts with A.';
   const subject = subjectProblem(form.subject);
   if (subject) errors.subject = subject;
   const local = localSubjectProblem(form.local);

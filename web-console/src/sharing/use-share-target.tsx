@@ -3,6 +3,7 @@ import { useTree } from '../api/queries';
 import { usePrincipal } from '../api/resources';
 import { denied } from '../frame/permissions';
 import type { FormUnit } from '../lib/duration';
+import { postQuantumProblem } from '../lib/nkey';
 import { lifeDuration, lifeProblem } from '../lib/scopes';
 import { Choice } from '../ui/Field';
 import { CheckField, SelectField } from '../ui/FormFields';
@@ -35,7 +36,9 @@ export function useShareTarget(
   const [life, setLife] = useState('90');
   const [unit, setUnit] = useState<FormUnit>('days');
   const keyWrong =
-    key && !/^A[A-Z2-7]{55}$/.test(key) ? 'A public account key is 56 characters long and starts with A.' : null;
+    key && !/^A[A-Z2-7]{55}$/.test(key)
+      ? (postQuantumProblem(key) ?? 'A public account key is 56 characters long and starts with A.')
+      : null;
   const lifeWrong = ends ? lifeProblem(life, unit, 3650) : null;
   const needed =
     to === 'own' ? (target ? null : 'Choose an account.') : key ? keyWrong : 'The public key of the account is needed.';

@@ -140,7 +140,7 @@ export const accountRoutes = [
     'GET /connect-info': ({ state }) => {
       const regions = state.regions.all.filter(({ name }) => state.regions.open.includes(name));
       const { client_urls, websocket_urls, mqtt_urls } = found(regions[0]);
-      const server = { tls_required: false, server_version: '2.15.3', jetstream_domain: 'penstock' };
+      const server = { tls_required: false, server_version: '2.15.4', jetstream_domain: 'penstock' };
       return {
         client_urls,
         websocket_urls,

@@ -118,7 +118,7 @@ function cluster({ state }: Call) {
     const info = state.streams.get(name)?.stream.cluster;
     return info ? { name: info.raft_group, size: 3, cluster: info, margin, streams: [name] } : [];
   });
-  const node = { version: '2.15.3', leaders: 1, replicas: 3 };
+  const node = { version: '2.15.4', leaders: 1, replicas: 3 };
   const nodes = Object.entries({ a: 'serving', b: 'lagging', c: 'serving' }).map(([zone, state]) => ({
     name: `eu-${zone}-1`,
     zone,

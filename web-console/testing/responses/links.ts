@@ -89,7 +89,7 @@ function status(state: TestingState): EdgeSiteStatus {
   return {
     site_id: SITE,
     state: 'connected',
-    links: [{ ...client(state), kind: 'leaf', version: '2.15.3', rtt: '38ms' }],
+    links: [{ ...client(state), kind: 'leaf', version: '2.15.4', rtt: '38ms' }],
     reported_domain: 'depot-hamburg',
     reconnects: 2,
     last_disconnected_at: iso(state.now() - 7_260_000),

@@ -1,8 +1,8 @@
 package io.penstock.broker;
 
-import io.penstock.protocol.Subjects;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.protocol.Subjects;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;

@@ -15,7 +15,7 @@ public record ServerIdentity(
         String id, String name, String version, String cluster, String domain, String xkey, String productVersion) {
 
     /** The protocol version clients are told. */
-    public static final String PROTOCOL_VERSION = "2.15.3";
+    public static final String PROTOCOL_VERSION = "2.15.4";
 
     public static final String PRODUCT = "penstock";
 

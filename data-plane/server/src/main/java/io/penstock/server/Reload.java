@@ -295,6 +295,7 @@ record Reload(List<String> changes, boolean auth) {
         changed("max_connections", old.maxConnections(), next.maxConnections(), changes);
         changed("max_payload", old.maxPayload(), next.maxPayload(), changes);
         changed("max_control_line", old.maxControlLine(), next.maxControlLine(), changes);
+        changed("max_connect_line", old.maxConnectLine(), next.maxConnectLine(), changes);
         changed("ping_interval", Durations.format(old.pingInterval()), Durations.format(next.pingInterval()), changes);
         changed("ping_max", old.pingMax(), next.pingMax(), changes);
         changed(

@@ -229,7 +229,7 @@ class ProcessTest {
         assertThat(good.code()).isZero();
         assertThat(good.errors()).startsWith("nats-server: configuration file " + file + " is valid (sha256:");
 
-        assertThat(TestingNodeProcess.run(directory, "-v")).isEqualTo(new Outcome(0, "nats-server: v2.15.3\n", ""));
+        assertThat(TestingNodeProcess.run(directory, "-v")).isEqualTo(new Outcome(0, "nats-server: v2.15.4\n", ""));
         assertThat(TestingNodeProcess.run(directory, "--penstock_version"))
                 .isEqualTo(new Outcome(0, Product.version() + "\n", ""));
         assertThat(TestingNodeProcess.run(directory, "-nonsense").code()).isEqualTo(2);

@@ -197,6 +197,7 @@ class ReloadTest {
             logtime: %s                                                   | true  | false | logtime = false
             log_file: %s                                                  | a     | b     | log_file = b
             max_control_line: %s                                          | 512   | 1024  | max_control_line = 1024
+            max_connect_line: %s                                          | 512   | 1024  | max_connect_line = 1024
             ping_max: %s                                                  | 1     | 2     | ping_max = 2
             write_deadline: "%s"                                          | 1s    | 2s    | write_deadline = 2s
             no_fast_producer_stall: %s                                    | false | true  | fast producers will not be stalled

@@ -85,7 +85,8 @@ final class AccountRules {
         Set<String> seen = new HashSet<>();
         for (SigningKey key : claims.signingKeys()) {
             if (!NKeys.isPublicKey(KeyType.ACCOUNT, key.key())) {
-                results.error("signing key '" + key.key() + "' is not an account public key");
+                results.error(
+                        "signing key '" + key.key() + "' is not an account public key" + PostQuantum.hint(key.key()));
             }
             if (!seen.add(key.key())) {
                 results.mistake("signing key '" + key.key() + "' is listed twice");
@@ -124,7 +125,7 @@ final class AccountRules {
     private static void validateRevocations(Map<String, Long> revocations, ValidationResults results) {
         for (String key : revocations.keySet()) {
             if (!key.equals("*") && !NKeys.isPublicKey(KeyType.USER, key)) {
-                results.mistake("revocation '" + key + "' is not a user public key");
+                results.mistake("revocation '" + key + "' is not a user public key" + PostQuantum.hint(key));
             }
         }
     }

@@ -52,7 +52,7 @@ public record ActivationClaims(
             results.error("invalid import type in the activation");
         }
         if (!issuerAccount.isEmpty() && !NKeys.isPublicKey(KeyType.ACCOUNT, issuerAccount)) {
-            results.error("account_id is not an account public key");
+            results.error("account_id is not an account public key" + PostQuantum.hint(issuerAccount));
         }
         return results;
     }

@@ -40,7 +40,7 @@ public record ExternalAuthorization(List<String> authUsers, List<String> allowed
         }
         for (String user : authUsers) {
             if (!NKeys.isPublicKey(KeyType.USER, user)) {
-                results.error("auth user '" + user + "' is not a user public key");
+                results.error("auth user '" + user + "' is not a user public key" + PostQuantum.hint(user));
             }
         }
         for (String account : allowedAccounts) {
@@ -48,11 +48,12 @@ public record ExternalAuthorization(List<String> authUsers, List<String> allowed
             if (any && allowedAccounts.size() > 1) {
                 results.error("allowed accounts can only be a list of accounts or '*'");
             } else if (!any && !NKeys.isPublicKey(KeyType.ACCOUNT, account)) {
-                results.error("allowed account '" + account + "' is not an account public key");
+                results.error(
+                        "allowed account '" + account + "' is not an account public key" + PostQuantum.hint(account));
             }
         }
         if (!xkey.isEmpty() && !NKeys.isPublicKey(KeyType.CURVE, xkey)) {
-            results.error("xkey '" + xkey + "' is not a curve public key");
+            results.error("xkey '" + xkey + "' is not a curve public key" + PostQuantum.hint(xkey));
         }
     }
 }

@@ -97,6 +97,9 @@ public final class JwtDecoder {
             throw new InvalidTokenException("not supported type " + type);
         }
         boolean old = jws.getHeader().getAlgorithm().equals(JwtAlgorithm.OLD);
+        if (jws.getHeader().getAlgorithm().getName().startsWith("ML-DSA-")) {
+            throw new InvalidTokenException(PostQuantum.REFUSAL);
+        }
         if (!old && !jws.getHeader().getAlgorithm().equals(JwtAlgorithm.CURRENT)) {
             throw new InvalidTokenException(
                     "unexpected algorithm " + jws.getHeader().getAlgorithm());
@@ -106,7 +109,8 @@ public final class JwtDecoder {
                 old ? jws.getParsedParts()[1].toString().getBytes(StandardCharsets.US_ASCII) : jws.getSigningInput();
         if (!NKeys.isPublicKey(claims.issuer())
                 || !Issuers.allowedFor(claims).contains(NKeys.typeOf(claims.issuer()))) {
-            throw new InvalidTokenException("unable to validate expected prefixes of the issuer");
+            throw new InvalidTokenException(
+                    "unable to validate expected prefixes of the issuer" + PostQuantum.hint(claims.issuer()));
         }
         NKeyJwsVerifier verifier = new NKeyJwsVerifier(claims.issuer());
         if (!verifier.verify(jws.getHeader(), signed, jws.getSignature())) {
@@ -157,7 +161,8 @@ public final class JwtDecoder {
         }
         if (!NKeys.isPublicKey(claims.subject())
                 || !Issuers.subjectsOf(claims).contains(NKeys.typeOf(claims.subject()))) {
-            throw new InvalidTokenException("the subject of a token of type " + claims.type() + " is of another kind");
+            throw new InvalidTokenException("the subject of a token of type " + claims.type() + " is of another kind"
+                    + PostQuantum.hint(claims.subject()));
         }
     }
 }

@@ -89,7 +89,11 @@ public final class NKeys {
     private static byte[] decodedSeed(byte[] text) {
         byte[] data = text.length == SEED_LENGTH ? Base32.decode(text) : null;
         if (data == null || !crcMatches(data) || (data[0] & 0xf8) != SEED_PREFIX || seedTypeOf(data) == null) {
-            throw new NKeyException("not an nkey seed: expected 58 base32 characters starting with S");
+            boolean postQuantum = text.length > SEED_LENGTH && text[0] == 'S' && text[2] == 'P' && text[3] == 'Q';
+            throw new NKeyException(
+                    postQuantum
+                            ? PostQuantum.REFUSAL
+                            : "not an nkey seed: expected 58 base32 characters starting with S");
         }
         return data;
     }
@@ -101,7 +105,8 @@ public final class NKeys {
     private static byte[] required(String publicKey) {
         byte[] data = checked(publicKey);
         if (data == null || KeyType.ofPrefix(data[0] & 0xff) == null) {
-            throw new NKeyException("not a public nkey: expected 56 base32 characters with a valid checksum");
+            throw new NKeyException("not a public nkey: expected 56 base32 characters with a valid checksum"
+                    + PostQuantum.hint(publicKey));
         }
         return data;
     }

@@ -74,11 +74,11 @@ public record OperatorClaims(
         results.times(this, now);
         for (String key : signingKeys) {
             if (!NKeys.isPublicKey(KeyType.OPERATOR, key)) {
-                results.error(key + " is not an operator public key");
+                results.error(key + " is not an operator public key" + PostQuantum.hint(key));
             }
         }
         if (!systemAccount.isEmpty() && !NKeys.isPublicKey(KeyType.ACCOUNT, systemAccount)) {
-            results.error(systemAccount + " is not an account public key");
+            results.error(systemAccount + " is not an account public key" + PostQuantum.hint(systemAccount));
         }
         if (!assertServerVersion.isEmpty() && !assertServerVersion.matches("\\d+\\.\\d+\\.\\d+")) {
             results.error("asserted server version must be MAJOR.MINOR.PATCH, not " + assertServerVersion);

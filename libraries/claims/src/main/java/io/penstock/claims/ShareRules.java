@@ -71,7 +71,8 @@ final class ShareRules {
         if (share.account().isEmpty()) {
             results.error("account to import from of " + what + " is not specified");
         } else if (!NKeys.isPublicKey(KeyType.ACCOUNT, share.account())) {
-            results.mistake("account to import from of " + what + " is not an account public key");
+            results.mistake("account to import from of " + what + " is not an account public key"
+                    + PostQuantum.hint(share.account()));
         }
         SubjectRules.validate(share.subject(), results);
         if (!share.localSubject().isEmpty()) {

@@ -49,7 +49,7 @@ public record UserClaims(
         results.times(this, now);
         limits.validate(results);
         if (!issuerAccount.isEmpty() && !NKeys.isPublicKey(KeyType.ACCOUNT, issuerAccount)) {
-            results.error("account_id is not an account public key");
+            results.error("account_id is not an account public key" + PostQuantum.hint(issuerAccount));
         }
         return results;
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +51,21 @@ class JwtDecoderTest {
         assertThatThrownBy(() -> JwtDecoder.decode(token("JWT", type, fields)))
                 .isInstanceOf(InvalidTokenException.class)
                 .hasMessageContaining(reason);
+    }
+
+    @Test
+    void namesPostQuantumKeys() throws Exception {
+        String key = "APQ2" + "Q".repeat(56);
+        String signedByOne = part("{'typ':'JWT','alg':'ML-DSA-44'}") + "." + part("{'iss':'" + key + "'}") + ".AAAA";
+
+        assertThatThrownBy(() -> JwtDecoder.decode(signedByOne)).hasMessage(PostQuantum.REFUSAL);
+        assertThat(PostQuantum.isJwt(signedByOne)).isTrue();
+        assertThat(PostQuantum.isJwt(token("JWT", "user", "'x':1"))).isFalse();
+        assertThat(JwtDecoder.decode(token("JWT", "account", "'signing_keys':['" + key + "']"))
+                        .validate(Instant.EPOCH)
+                        .toString())
+                .contains(PostQuantum.REFUSAL);
+        assertThatThrownBy(() -> NKeyPair.fromSeed(("S" + key).toCharArray())).hasMessage(PostQuantum.REFUSAL);
     }
 
     @Test

@@ -88,7 +88,9 @@ final class ClientPulls implements InboxPulls.Streams {
     /** Notes a request that is about to be routed. If it is a pull, the message gets its ticket, and loses this node's domain. */
     void note(Envelope message) {
         Slice subject = message.subjectSlice();
-        if (domainPull != null && subject.startsWith(domainPull) && connection.publisher.account().jetStream() != null) {
+        if (domainPull != null
+                && subject.startsWith(domainPull)
+                && connection.publisher.account().jetStream() != null) {
             message.setSubject(Connection.PULL_PREFIX + message.route().substring(domainPull.length));
         }
         int length = subject.length() - PULL.length;

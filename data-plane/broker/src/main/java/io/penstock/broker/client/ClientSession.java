@@ -14,9 +14,6 @@ import java.nio.charset.StandardCharsets;
 
 /** The NATS protocol of one connection, from CONNECT to the last operation. On the connection's loop. */
 public final class ClientSession implements ProtocolSink {
-    /** The first CONNECT may have this size whatever {@code max_control_line} is, since OIDC tokens reach 8 kB. */
-    private static final int CONNECT_BYTES = 16 * 1024;
-
     private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] PONG = "PONG\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -36,8 +33,7 @@ public final class ClientSession implements ProtocolSink {
         this.connection = connection;
         this.context = connection.context;
         this.login = connection.login;
-        this.parser = new ProtocolParser(
-                this, Math.max(CONNECT_BYTES, context.options().maxControlLine()), login.maxPayload());
+        this.parser = new ProtocolParser(this, context.options().maxConnectLine(), login.maxPayload());
         this.subscriptions = connection.subscriptions;
         this.throttle = new RateThrottle(connection, context.clients(), parser, new NatsPublisher(connection, parser));
         parser.setAwaitingConnect(true);

@@ -14,6 +14,7 @@ import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.claims.PostQuantum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -99,13 +100,24 @@ public final class Login {
             return;
         }
         switch (answer) {
-            case AuthResult.Rejected rejected -> refuse(rejected);
+            case AuthResult.Rejected rejected -> refuse(named(rejected));
             case AuthResult.Accepted accepted -> bind(accepted);
         }
         if (authenticating != null) {
             authenticating.resume();
             authenticating = null;
         }
+    }
+
+    /** A client learns that its key is of a kind that no user can have. Libraries know the error by its beginning. */
+    private AuthResult.Rejected named(AuthResult.Rejected rejected) {
+        if (!rejected.error().equals(AuthResult.VIOLATION)
+                || !(PostQuantum.isKey(request.nkey()) || PostQuantum.isJwt(request.jwt()))) {
+            return rejected;
+        }
+        String error = AuthResult.VIOLATION + ": " + PostQuantum.REFUSAL;
+        return new AuthResult.Rejected(
+                error, rejected.reason(), PostQuantum.REFUSAL, rejected.callout(), rejected.known());
     }
 
     void refuse(AuthResult.Rejected rejected) {

@@ -168,7 +168,8 @@ public final class Publisher {
     /** Whether the user may still send a request that was admitted before, on its subject or on another of the same meaning. */
     boolean mayRepeat(Envelope message, String otherSubject) {
         byte[] other = otherSubject.getBytes(StandardCharsets.ISO_8859_1);
-        return (!guarded || guard.allows(message.subjectSlice()) || guard.allows(other, 0, other.length)) && admitReply(message);
+        return (!guarded || guard.allows(message.subjectSlice()) || guard.allows(other, 0, other.length))
+                && admitReply(message);
     }
 
     /** Returns the number of receivers. */

@@ -12,6 +12,7 @@ import io.penstock.broker.tls.TlsOptions;
 import io.penstock.claims.CredentialsFile;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.NKeyPair;
+import io.penstock.claims.PostQuantum;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -60,6 +61,9 @@ final class DialAttempt {
             this.seed = remote.seed() == null ? null : remote.seed().getBytes(StandardCharsets.US_ASCII);
         } else {
             CredentialsFile file = CredentialsFile.parse(Files.readAllBytes(remote.credentials()));
+            if (PostQuantum.isJwt(file.jwt())) {
+                throw new IllegalArgumentException(PostQuantum.REFUSAL);
+            }
             this.jwt = file.jwt();
             this.seed = file.seed();
         }

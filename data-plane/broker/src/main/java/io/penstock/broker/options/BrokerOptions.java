@@ -92,6 +92,11 @@ public final class BrokerOptions {
         return values.maxControlLine;
     }
 
+    /** Bytes of a client's first CONNECT. The default fits an OIDC token, and a post-quantum JWT that is to be refused by name. */
+    public int maxConnectLine() {
+        return values.maxConnectLine > 0 ? values.maxConnectLine : Math.max(32 * 1024, values.maxControlLine);
+    }
+
     /** Bytes that may wait for one client before it counts as a slow consumer; default 64 MiB. */
     public long maxPending() {
         return values.maxPending;
@@ -224,6 +229,7 @@ public final class BrokerOptions {
         private boolean jetStream = false;
         private int maxPayload = 1024 * 1024;
         private int maxControlLine = 4096;
+        private int maxConnectLine;
         private long maxPending = 64L * 1024 * 1024;
         private long maxPendingMemory = Runtime.getRuntime().maxMemory() / 4;
         private long maxSubscriptionMemory = Runtime.getRuntime().maxMemory() / 8;
@@ -264,6 +270,7 @@ public final class BrokerOptions {
             copy.jetStream = jetStream;
             copy.maxPayload = maxPayload;
             copy.maxControlLine = maxControlLine;
+            copy.maxConnectLine = maxConnectLine;
             copy.maxPending = maxPending;
             copy.maxPendingMemory = maxPendingMemory;
             copy.maxSubscriptionMemory = maxSubscriptionMemory;
@@ -350,6 +357,12 @@ public final class BrokerOptions {
 
         public Builder maxPayload(int value) {
             this.maxPayload = value;
+            return this;
+        }
+
+        /** @param value 0 for the default */
+        public Builder maxConnectLine(int value) {
+            this.maxConnectLine = value;
             return this;
         }
 

@@ -13,8 +13,10 @@ public sealed interface PullAction {
         /** @param ackSubject of the last delivery. It ends in the stream sequence, the consumer sequence and two more numbers */
         static Status heartbeat(String reply, String ackSubject) {
             String[] tokens = ackSubject.split("\\.", -1);
-            return new Status(reply, "NATS/1.0 100 Idle Heartbeat\r\nNats-Last-Consumer: " + tokens[tokens.length - 3]
-                    + "\r\nNats-Last-Stream: " + tokens[tokens.length - 4] + "\r\n\r\n");
+            return new Status(
+                    reply,
+                    "NATS/1.0 100 Idle Heartbeat\r\nNats-Last-Consumer: " + tokens[tokens.length - 3]
+                            + "\r\nNats-Last-Stream: " + tokens[tokens.length - 4] + "\r\n\r\n");
         }
 
         /** Every client library pulls again after this status. */

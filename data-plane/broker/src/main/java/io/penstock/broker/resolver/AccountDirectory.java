@@ -205,6 +205,17 @@ public final class AccountDirectory {
         return apply(bare.withRegistered(issued), "");
     }
 
+    /** Whether this node has a JWT of the account that was issued later. On the executor. */
+    public boolean holdsNewer(AccountClaims claims) throws IOException {
+        String account = claims.subject();
+        LoadedAccount known = loaded.get(account);
+        Optional<String> held = known != null
+                ? Optional.of(known.jwt())
+                : resolver.keepsAll() && !DeviceRecord.isKey(account) ? resolver.fetch(account) : Optional.empty();
+        return held.isPresent()
+                && JwtStamps.issuedAt(held.get()) > claims.registered().issuedAt();
+    }
+
     /**
      * Takes a pushed JWT: keeps it durably, and puts it into force if the account is in use here. On the executor.
      *

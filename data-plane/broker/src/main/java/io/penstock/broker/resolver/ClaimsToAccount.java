@@ -22,6 +22,7 @@ import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.MessageTrace;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.PostQuantum;
 import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.TenantKeys;
@@ -239,7 +240,8 @@ final class ClaimsToAccount {
 
     private static ImportSpec importOf(Import one) throws ClaimsException {
         if (!NKeys.isPublicKey(KeyType.ACCOUNT, one.account())) {
-            throw new ClaimsException("import \"" + one.subject() + "\": it names no account public key");
+            throw new ClaimsException("import \"" + one.subject() + "\": it names no account public key"
+                    + PostQuantum.hint(one.account()));
         }
         try {
             return new ImportSpec(

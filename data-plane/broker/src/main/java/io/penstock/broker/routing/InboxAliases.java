@@ -115,7 +115,9 @@ public final class InboxAliases {
 
     private boolean isFollowed(Envelope message) {
         Slice subject = message.subjectSlice();
-        return subject.startsWith(PULL) || subject.startsWith(domainPull) || (AuthorityRules.isAck(subject) && AuthorityRules.isPull(message));
+        return subject.startsWith(PULL)
+                || subject.startsWith(domainPull)
+                || (AuthorityRules.isAck(subject) && AuthorityRules.isPull(message));
     }
 
     private boolean isOwn(Slice reply) {

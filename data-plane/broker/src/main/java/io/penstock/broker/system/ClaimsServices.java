@@ -111,6 +111,14 @@ final class ClaimsServices {
             return;
         }
         try {
+            if (directory.holdsNewer(claims)) {
+                respond(
+                        question,
+                        account,
+                        "jwt update resulted in error",
+                        "jwt is older than the stored jwt, it must be re-issued");
+                return;
+            }
             boolean inForce = directory.update(claims, jwt);
             boolean skipped = !inForce && !resolver.keepsAll();
             respond(question, account, skipped ? "jwt update skipped" : "jwt updated", null);

@@ -219,12 +219,23 @@ class LiveUpdateTest {
     }
 
     @Test
-    void olderClaimsAreAnsweredButNotTaken() throws Exception {
+    void olderClaimsAreRefused() throws Exception {
         push(operator.sign(account().build(), now()));
         String older = operator.sign(account().signingKeys(List.of()).build(), now() - 100);
 
-        assertThat(push(older)).contains("jwt updated");
+        assertThat(push(older))
+                .contains(
+                        "\"code\":500",
+                        "jwt update resulted in error - jwt is older than the stored jwt, it must be re-issued");
         admitted(key).close();
+    }
+
+    @Test
+    void aClientWithAPostQuantumKeyIsToldSo() throws Exception {
+        try (TestingWire wire = TestingWire.connect(broker.port(), "\"nkey\":\"UPQ5" + "Q".repeat(4152) + "\"")) {
+            assertThat(wire.next())
+                    .startsWith("-ERR 'Authorization Violation: post-quantum keys (ML-DSA, X-Wing) are not supported");
+        }
     }
 
     @Test

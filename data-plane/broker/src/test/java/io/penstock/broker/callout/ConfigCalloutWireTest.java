@@ -131,7 +131,7 @@ class ConfigCalloutWireTest {
             assertThat(xkey).startsWith("X");
             assertThat(JSON.readTree(request.body().toString()))
                     .isEqualTo(JSON.readTree("""
-                    {"server_id": {"name": "one", "host": "127.0.0.1", "id": "%s", "version": "2.15.3", "tags": ["east"],
+                    {"server_id": {"name": "one", "host": "127.0.0.1", "id": "%s", "version": "2.15.4", "tags": ["east"],
                                    "xkey": "%s"},
                      "user_nkey": "%s",
                      "client_info": {"host": "127.0.0.1", "id": %s, "user": "x", "name": "app", "kind": "Client", "type": "nats"},

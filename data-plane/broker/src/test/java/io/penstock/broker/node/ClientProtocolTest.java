@@ -25,7 +25,7 @@ class ClientProtocolTest {
     void greetsWithInfo() throws Exception {
         try (RawClient client = server.open()) {
             assertThat(client.info)
-                    .startsWith("INFO {\"server_id\":\"NTESTING\",\"server_name\":\"testing\",\"version\":\"2.15.3\"")
+                    .startsWith("INFO {\"server_id\":\"NTESTING\",\"server_name\":\"testing\",\"version\":\"2.15.4\"")
                     .contains("\"proto\":1", "\"headers\":true", "\"max_payload\":1048576", "\"api_lvl\":5")
                     .contains("\"port\":" + server.port(), "\"client_ip\":\"127.0.0.1\"")
                     .doesNotContain("auth_required", "nonce", "tls_required", "connect_info", "ldm");
@@ -261,9 +261,9 @@ class ClientProtocolTest {
     }
 
     @Test
-    void takesAConnectOf16KiBButNoOtherLongLine() throws Exception {
+    void takesAConnectOf32KiBButNoOtherLongLine() throws Exception {
         try (RawClient client = server.open()) {
-            client.send("CONNECT {\"x\":\"" + "a".repeat(16 * 1024 - 8) + "\"}\r\nSUB " + "a".repeat(5000));
+            client.send("CONNECT {\"x\":\"" + "a".repeat(32 * 1024 - 8) + "\"}\r\nSUB " + "a".repeat(5000));
             assertThat(client.untilClosed()).isEqualTo("+OK\r\n-ERR 'maximum control line exceeded'\r\n");
         }
     }
@@ -271,7 +271,7 @@ class ClientProtocolTest {
     @Test
     void endsControlLinesThatAreTooLong() throws Exception {
         try (RawClient client = server.open()) {
-            client.send("CONNECT {\"x\":\"" + "a".repeat(16 * 1024));
+            client.send("CONNECT {\"x\":\"" + "a".repeat(32 * 1024));
             assertThat(client.untilClosed()).isEqualTo("-ERR 'maximum control line exceeded'\r\n");
         }
     }

@@ -134,9 +134,8 @@ class InboxPullsTest implements InboxPulls.Streams {
 
         assertThat(resume(null)).isEmpty();
         assertThat(resume(SECOND))
-                .containsExactly(
-                        "{'expires':20000000000,'batch':7,'max_bytes':4700,'idle_heartbeat':10000000000,"
-                                + "'group':'g','priority':2}");
+                .containsExactly("{'expires':20000000000,'batch':7,'max_bytes':4700,'idle_heartbeat':10000000000,"
+                        + "'group':'g','priority':2}");
         assertThat(inbox.waitsForLeader()).isFalse();
     }
 

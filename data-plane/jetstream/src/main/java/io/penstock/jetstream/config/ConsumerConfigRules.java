@@ -99,7 +99,10 @@ public final class ConsumerConfigRules {
             return c;
         }
         return c.optStartSeq() == 1
-                ? c.toBuilder().deliverPolicy(DeliverPolicy.BY_START_TIME).optStartSeq(0).build()
+                ? c.toBuilder()
+                        .deliverPolicy(DeliverPolicy.BY_START_TIME)
+                        .optStartSeq(0)
+                        .build()
                 : c.toBuilder().optStartTime(null).build();
     }
 
@@ -153,7 +156,7 @@ public final class ConsumerConfigRules {
             b.priorityTimeout(DEFAULT_PRIORITY_TIMEOUT);
         }
         if (c.ackPolicy() == AckPolicy.FLOW_CONTROL && !pedantic) {
-            b.flowControl(true).idleHeartbeat(SECOND);
+            b.flowControl(true).idleHeartbeat(c.idleHeartbeat() > 0 ? c.idleHeartbeat() : SECOND);
         }
         if (GoTime.ZERO.equals(c.pauseUntil())) {
             b.pauseUntil(null);
@@ -245,8 +248,9 @@ public final class ConsumerConfigRules {
         if (!c.flowControl()) {
             throw JsError.CONSUMER_ACK_FC_REQUIRES_FC.raise();
         }
-        if (c.idleHeartbeat() != SECOND) {
-            throw JsError.STREAM_INVALID_CONFIG.raise("flow control ack policy heartbeat needs to be 1s");
+        if (c.idleHeartbeat() < SECOND || c.idleHeartbeat() > 60 * SECOND) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "flow control ack policy heartbeat needs to be between 1s and 1m0s");
         }
         if (c.maxAckPending() <= 0) {
             throw JsError.CONSUMER_ACK_FC_REQUIRES_MAX_ACK_PENDING.raise();

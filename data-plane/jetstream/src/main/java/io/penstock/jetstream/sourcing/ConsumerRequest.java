@@ -59,6 +59,7 @@ final class ConsumerRequest {
             long streamSequence,
             long consumerSequence,
             long pending,
+            long heartbeatNanos,
             String identity) {}
 
     private final Source source;
@@ -259,6 +260,7 @@ final class ConsumerRequest {
                 answer.path("delivered").path("stream_seq").asLong(),
                 answer.path("delivered").path("consumer_seq").asLong(),
                 Math.max(0, answer.path("num_pending").asLong()),
+                Math.clamp(answer.path("config").path("idle_heartbeat").asLong(), SECOND, 60 * SECOND),
                 Objects.requireNonNullElse(Headers.value(headers, IDENTITY), ""));
         if (created.name.isEmpty()
                 || !Subjects.isValidLiteral(created.deliverSubject)

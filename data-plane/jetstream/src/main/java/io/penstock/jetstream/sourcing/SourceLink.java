@@ -77,6 +77,11 @@ final class SourceLink {
 
     private int pauseTicks;
     private int silentTicks;
+
+    /** By how much the consumer's heartbeats are further apart than a second. So much of each silence does not count. */
+    private int quietTicks;
+
+    private int quietTicksLeft;
     private int silenceLimit = SILENT_TICKS;
     private int heardTicks;
     private int longestSilence;
@@ -139,7 +144,12 @@ final class SourceLink {
     private void watch() {
         // Read first: what the origin sent before its answer has arrived by then.
         boolean answered = probe != null && probe.answered();
-        if (!listen() && ++silentTicks >= silenceLimit && !mayBeSlow(answered)) {
+        boolean heard = listen();
+        if (!heard && quietTicksLeft > 0) {
+            quietTicksLeft--;
+            return;
+        }
+        if (!heard && ++silentTicks >= silenceLimit && !mayBeSlow(answered)) {
             if (heardTicks == 0) {
                 // On a slow link the first message may take longer, and each new session would begin with it again.
                 silenceLimit = bounded(silenceLimit * 2);
@@ -203,6 +213,7 @@ final class SourceLink {
         endProbe();
         heardAt = loop.steady();
         silentTicks = 0;
+        quietTicksLeft = quietTicks;
         heardTicks = Math.max(1, heardTicks);
         if (flowAnswers < MAX_FLOW_ANSWERS || !session.awaitsFlow()) {
             originStall = null;
@@ -348,6 +359,8 @@ final class SourceLink {
             }
             heardAt = loop.steady();
             silentTicks = 0;
+            quietTicks = (int) Math.ceilDiv(consumer.heartbeatNanos() - 1_000_000_000L, SourceLinks.TICK_NANOS);
+            quietTicksLeft = quietTicks;
             heardTicks = 0;
             flowAnswers = 0;
             subscription = stream.account().client().subscribe(consumer.deliverSubject(), session);

@@ -32,7 +32,11 @@ public record Stall(Reason reason, ApiError error) {
         }
         return new Stall(
                 is(error, JsError.CLUSTER_NOT_AVAIL)
-                                || (is(error, JsError.INSUFFICIENT_RESOURCES) && error.description().contains(JsError.STREAM_OFFLINE.of().description()))
+                                || (is(error, JsError.INSUFFICIENT_RESOURCES)
+                                        && error.description()
+                                                .contains(JsError.STREAM_OFFLINE
+                                                        .of()
+                                                        .description()))
                                 || is(error, JsError.STREAM_OFFLINE)
                                 || is(error, JsError.STREAM_OFFLINE_REASON)
                         ? Reason.ORIGIN_UNREACHABLE

@@ -52,6 +52,9 @@ final class OpenBatches {
         /** The first refusal of a message, kept until the publisher asks for an answer. */
         ApiError refusal;
 
+        /** Whether the account had no room for a message. The batch then holds none, and only waits to refuse its commit. */
+        boolean noRoom;
+
         Batch(String id) {
             this.id = id;
         }
@@ -80,7 +83,11 @@ final class OpenBatches {
     /** Takes a message of a batch. */
     void take(PublishCommand command) {
         BatchPart part = command.batch();
-        ApiError refused = alone(command, part);
+        ApiError full = PublishLimits.check(stream, command, command.cost());
+        if (takeWithoutRoom(command, part, full)) {
+            return;
+        }
+        ApiError refused = alone(command, part, full);
         Batch batch = refused == null ? open.remove(part.id()) : null;
         if (refused == null && batch == null) {
             refused = begins(part);
@@ -110,6 +117,34 @@ final class OpenBatches {
         }
     }
 
+    /** Returns false unless the account has no room for the message's batch. */
+    private boolean takeWithoutRoom(PublishCommand command, BatchPart part, ApiError full) {
+        Batch batch = open.get(part.id());
+        boolean ofAccount = full != null && full.errCode() == JsError.ACCOUNT_RESOURCES_EXCEEDED.code();
+        // A first message with a reply subject gets the error itself.
+        boolean applies = batch == null
+                ? ofAccount && command.reply() == null && alone(command, part, null) == null && begins(part) == null
+                : ofAccount || batch.noRoom;
+        if (!applies) {
+            return false;
+        }
+        ApiError error = ofAccount ? full : batch.refusal;
+        if (batch != null) {
+            end(open.remove(batch.id));
+        }
+        if (part.commit() != Commit.NONE) {
+            refuse(command, error);
+            return true;
+        }
+        Batch empty = new Batch(part.id());
+        empty.refusal = error;
+        empty.noRoom = true;
+        room().opened();
+        keepOpen(empty, command);
+        command.drop();
+        return true;
+    }
+
     private BatchRoom room() {
         return stream.account().shared().batches();
     }
@@ -120,12 +155,11 @@ final class OpenBatches {
     }
 
     /** What stands against the message whatever batch it is of; that batch goes on. */
-    private ApiError alone(PublishCommand command, BatchPart part) {
+    private ApiError alone(PublishCommand command, BatchPart part, ApiError full) {
         StreamConfig config = stream.machine().config();
         if (config.sealed()) {
             return JsError.STREAM_SEALED.of();
         }
-        ApiError full = PublishLimits.check(stream, command, command.cost());
         if (full != null) {
             return full;
         }
@@ -196,6 +230,10 @@ final class OpenBatches {
 
     private void stage(Batch batch, PublishCommand command) {
         add(batch, command);
+        keepOpen(batch, command);
+    }
+
+    private void keepOpen(Batch batch, PublishCommand command) {
         batch.touched = loop.steady();
         open.put(batch.id, batch);
         watch();

@@ -169,16 +169,23 @@ class OrderedProgressTest {
         nodes.cluster.run(SECOND);
         killLeader();
 
-        Message first = nodes.request(SECOND, "$JS.API.CONSUMER.MSG.NEXT.S.c",
+        Message first = nodes.request(
+                SECOND,
+                "$JS.API.CONSUMER.MSG.NEXT.S.c",
                 "{\"batch\":1,\"expires\":30000000000,\"idle_heartbeat\":15000000000}",
-                Resent.HEADER, "ADDS", Resent.RECEIVED_HEADER, received);
+                Resent.HEADER,
+                "ADDS",
+                Resent.RECEIVED_HEADER,
+                received);
 
         assertThat(first.headers())
                 .isEqualTo("NATS/1.0 100 Idle Heartbeat\r\nNats-Last-Consumer: 20\r\nNats-Last-Stream: 20\r\n\r\n");
     }
 
     private static String bothStarts(int sequence, String time) {
-        return ORDERED + ",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%d,\"opt_start_time\":\"%s\"".formatted(sequence, time);
+        return ORDERED
+                + ",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":%d,\"opt_start_time\":\"%s\""
+                        .formatted(sequence, time);
     }
 
     @ParameterizedTest
@@ -187,7 +194,8 @@ class OrderedProgressTest {
         create(ORDERED);
         nodes.api("CONSUMER.DELETE.S.c", "");
 
-        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(bothStarts(7, time))))).isZero();
+        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(bothStarts(7, time)))))
+                .isZero();
         assertThat(nodes.pull("S", "c", "1").await(SECOND).payload()).isEqualTo("m7");
     }
 
@@ -199,7 +207,8 @@ class OrderedProgressTest {
         nodes.cluster.run(SECOND);
         String time = nodes.api("STREAM.INFO.S", "").at("/state/last_ts").asText();
 
-        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(bothStarts(1, time))))).isZero();
+        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(bothStarts(1, time)))))
+                .isZero();
         assertThat(nodes.pull("S", "c", "1").await(SECOND).payload()).isEqualTo("new");
     }
 
@@ -208,6 +217,7 @@ class OrderedProgressTest {
         nodes.create("S", "\"subjects\":[\"s\"]");
         String durable = bothStarts(7, "2001-01-01T00:00:00Z") + ",\"durable_name\":\"c\"";
 
-        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(durable)))).isEqualTo(10094);
+        assertThat(Answers.error(nodes.api("CONSUMER.CREATE.S.c", CONSUMER.formatted(durable))))
+                .isEqualTo(10094);
     }
 }

@@ -231,6 +231,27 @@ class SourcingTest {
     }
 
     @Test
+    void aGivenConsumerWithRareHeartbeatsIsAcknowledgedSoonAndStaysConnected() {
+        node.create("O", "'retention':'workqueue'");
+        node.createConsumer(
+                "O", "c", json("'deliver_subject':'d','ack_policy':'flow_control','idle_heartbeat':30000000000"));
+        node.create("T", "'sources':[{'name':'O','consumer':{'name':'c','deliver_subject':'d'}}]");
+        publish("O", "1");
+        node.loop.advance(3 * SECOND);
+        assertThat(node.payloads("T")).containsExactly("1");
+        assertThat(node.payloads("O")).isEmpty();
+
+        node.loop.advance(100 * SECOND);
+
+        assertThat(status("T").has("error")).isFalse();
+        assertThat(node.api("CONSUMER.INFO.O.c", "")
+                        .at("/delivered/consumer_seq")
+                        .asInt())
+                .as("a new session resets it")
+                .isOne();
+    }
+
+    @Test
     void anOriginThatChangesToInterestKeepsWhatItsCopiesLack() {
         node.create("O", "'retention':'limits'");
         node.create("T", "'sources':[{'name':'O'}],'max_msgs':2,'discard':'new'");

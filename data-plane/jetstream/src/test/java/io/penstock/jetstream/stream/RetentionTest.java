@@ -125,6 +125,7 @@ class RetentionTest {
                 .isZero();
         assertThat(error(node.createConsumer("S", "a", explicit + ",\"filter_subject\":\"w.>\"")))
                 .isEqualTo(10100);
+        assertThat(error(node.createConsumer("S", "a", explicit))).isEqualTo(10099);
         assertThat(error(node.createConsumer("S", "d", "\"ack_policy\":\"none\"")))
                 .isEqualTo(10084);
         assertThat(error(node.createConsumer("S", "d", explicit + ",\"deliver_policy\":\"new\"")))

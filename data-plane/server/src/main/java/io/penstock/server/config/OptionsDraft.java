@@ -59,6 +59,7 @@ final class OptionsDraft {
     int maxSubscriptions;
     int maxSubscriptionTokens;
     int maxControlLine;
+    int maxConnectLine;
     int maxPayload;
     long maxPending;
     Duration pingInterval;
@@ -188,6 +189,7 @@ final class OptionsDraft {
                 .maxSubscriptions(Math.max(maxSubscriptions, 0))
                 .maxSubscriptionTokens(maxSubscriptionTokens)
                 .maxControlLine(orDefault(maxControlLine, 4_096))
+                .maxConnectLine(maxConnectLine)
                 .maxPayload(orDefault(maxPayload, 1 << 20))
                 .maxPending(maxPending == 0 ? 64L << 20 : maxPending)
                 .maxClosedClients(orDefault(maxClosedClients, 10_000))

@@ -32,10 +32,12 @@ final class OptionsReader extends BlockReader {
         this.unavailable = new UnavailableReader(problems);
     }
 
-    void read(ConfigDocument document) {
+    void read(ConfigDocument document) throws ConfigException {
         if (document.root().entries().isEmpty()) {
             problems.warn(null, options.configFile + ": config has no values or is empty");
         }
+        PostQuantumKeys.refuse(document.root(), problems);
+        problems.throwIfAny();
         readAll(document.root());
     }
 
@@ -111,6 +113,12 @@ final class OptionsReader extends BlockReader {
                 options.maxSubscriptionTokens = tokens;
             }
             case "max_control_line" -> options.maxControlLine = Values.small(key, value);
+            case "max_connect_line" -> {
+                options.maxConnectLine = Values.small(key, value);
+                if (options.maxConnectLine < 0) {
+                    throw new ConfigException(value.position(), key + " value cannot be negative");
+                }
+            }
             case "max_payload" -> {
                 options.maxPayload = Values.small(key, value);
                 if (options.maxPayload > SUSPICIOUS_PAYLOAD) {

@@ -88,6 +88,8 @@ final class Varz implements Page {
         page.put("https_port", source.httpsPort());
         page.put("auth_timeout", seconds(broker.authTimeout()));
         page.put("max_control_line", broker.maxControlLine());
+        page.put("max_connect_line", broker.maxConnectLine());
+        page.putArray("key_algorithms").add("ed25519");
         page.put("max_payload", broker.maxPayload());
         page.put("max_pending", broker.maxPending());
     }

@@ -68,7 +68,8 @@ class OpenPullsWireTest {
             Subscription inbox = worker.nats().subscribe("worker." + stream);
             worker.nats()
                     .publish(
-                            (fault == Fault.KILL_UNDER_A_DOMAIN ? "$JS.hub" : "$JS") + ".API.CONSUMER.MSG.NEXT." + stream + ".w",
+                            (fault == Fault.KILL_UNDER_A_DOMAIN ? "$JS.hub" : "$JS") + ".API.CONSUMER.MSG.NEXT."
+                                    + stream + ".w",
                             inbox.getSubject(),
                             TestingSites.bytes("{\"batch\":5,\"expires\":600000000000}"));
             expect(inbox, 1, 2);

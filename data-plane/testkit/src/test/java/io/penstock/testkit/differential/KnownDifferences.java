@@ -38,10 +38,7 @@ final class KnownDifferences {
             return true;
         }
         if (!(step instanceof Step.Request(String subject, String headers, String body))) {
-            // nats-server stops delivering at a last message of a subject that is gone by now.
-            return lostSome(stream)
-                    && any(c -> is(c, "deliver_policy", "last_per_subject")
-                            && c.path("num_pending").asInt() > 0);
+            return false;
         }
         String lower = body.toLowerCase(Locale.ROOT);
         if (lower.contains("allow_msg_counter") && lower.contains("subject_delete_marker_ttl")) {
@@ -60,11 +57,11 @@ final class KnownDifferences {
             return any(KnownDifferences::miscountsPurges);
         } else if (subject.contains(".UPDATE.")) {
             boolean toInterest = lower.contains("\"interest\"") && !retains("interest") && !consumers.isEmpty();
-            return toInterest || any(c -> acksEarlierOnes(c) || isStalled(c));
+            return toInterest || any(KnownDifferences::isStalled);
         } else if (subject.contains(".DIRECT.")) {
             return lower.contains("no_hdr") && (lower.contains("multi_last") || lower.contains("batch"));
         }
-        return subject.contains(".MSG.DELETE.") && any(KnownDifferences::acksEarlierOnes);
+        return false;
     }
 
     /** nats-server serves a pull that is no JSON object whoever is pinned, with an empty pin id if nobody is. */
@@ -97,8 +94,7 @@ final class KnownDifferences {
                 || ((limited || perSubject) && any(KnownDifferences::isStalled))) {
             return true;
         }
-        return (perSubject && any(KnownDifferences::acksEarlierOnes))
-                || (headers.contains("TTL") && retains("interest") && !any(c -> !isFiltered(c)));
+        return headers.contains("TTL") && retains("interest") && !any(c -> !isFiltered(c));
     }
 
     private boolean consumerRequest(String subject, String headers, String body) {
@@ -154,11 +150,6 @@ final class KnownDifferences {
     /** After a purge nats-server keeps the count of a filtered consumer, and ignores naks of messages that stay. */
     private static boolean miscountsPurges(JsonNode consumer) {
         return isFiltered(consumer) || pending(consumer) > 0;
-    }
-
-    /** When a pending message is removed, nats-server acknowledges it, and under ack policy all those before it too. */
-    private static boolean acksEarlierOnes(JsonNode consumer) {
-        return is(consumer, "ack_policy", "all") && pending(consumer) > 1;
     }
 
     /** Whether a consumer would deliver as soon as a pending message is gone. */

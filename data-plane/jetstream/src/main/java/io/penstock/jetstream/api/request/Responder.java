@@ -80,7 +80,8 @@ public final class Responder {
 
     /** Libraries close a watcher for good if its stream is offline, but create its consumer again after 10023. */
     private static ApiError retried(ApiError error) {
-        if (error.errCode() != JsError.STREAM_OFFLINE.code() && error.errCode() != JsError.STREAM_OFFLINE_REASON.code()) {
+        if (error.errCode() != JsError.STREAM_OFFLINE.code()
+                && error.errCode() != JsError.STREAM_OFFLINE_REASON.code()) {
             return error;
         }
         ApiError again = JsError.INSUFFICIENT_RESOURCES.of();

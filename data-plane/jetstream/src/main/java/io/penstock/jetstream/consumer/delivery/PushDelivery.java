@@ -29,6 +29,9 @@ final class PushDelivery {
     /** A mirror or source holds its window in memory until its log has it, so it gets more only if the distance needs it. */
     private static final long SOURCING_WINDOW = 8L << 20;
 
+    /** Under ack policy flow_control, the end of a burst is acknowledged after this time, however rare heartbeats are. */
+    private static final long BURST_END_NANOS = 1_000_000_000L;
+
     private static final String TOKEN_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
     private final ConsumerContext context;
@@ -87,7 +90,7 @@ final class PushDelivery {
         watch = account.client()
                 .watchInterest(watched, present -> context.loop().execute(() -> interest(watched, present)));
         if (config.idleHeartbeat() > 0) {
-            heartbeatTimer = context.loop().schedule(config.idleHeartbeat(), this::heartbeat);
+            scheduleHeartbeat(config.idleHeartbeat());
         }
         // The watch tells later; whoever asks for the consumer now is told the truth already.
         if (account.hasInterest(subject)) {
@@ -258,7 +261,15 @@ final class PushDelivery {
                     requestAnswer();
                 }
             }
+        } else if (active && now - lastSent >= BURST_END_NANOS && requestSubject.isEmpty() && awaitsAcks(1)) {
+            requestAnswer();
         }
-        heartbeatTimer = context.loop().schedule(Math.max(1, due - now), this::heartbeat);
+        scheduleHeartbeat(Math.max(1, due - now));
+    }
+
+    private void scheduleHeartbeat(long nanos) {
+        boolean acknowledges = progress.live().config().ackPolicy() == AckPolicy.FLOW_CONTROL;
+        heartbeatTimer =
+                context.loop().schedule(acknowledges ? Math.min(nanos, BURST_END_NANOS) : nanos, this::heartbeat);
     }
 }

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.state.consumer;
 
-import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -156,11 +155,6 @@ public final class ConsumerRules {
             throw JsError.CONSUMER_WQ_CONSUMER_NOT_DELIVER_ALL.raise();
         }
         if (counted > 0) {
-            if (ConsumerState.filterOf(config).isAll()
-                    && config.filterSubject().isEmpty()
-                    && others.byFilter().anyOverlapping(SubjectFilter.ALL, ConsumerRules::isWorker)) {
-                throw JsError.CONSUMER_WQ_MULTIPLE_UNFILTERED.raise();
-            }
             checkUnique(others, "", config);
         }
     }
@@ -172,7 +166,10 @@ public final class ConsumerRules {
     private static void checkUnique(ConsumerTable others, String except, ConsumerConfig config) {
         Predicate<ConsumerState> conflicts = other -> !other.name().equals(except) && isWorker(other);
         if (others.byFilter().anyOverlapping(ConsumerState.filterOf(config), conflicts)) {
-            throw JsError.CONSUMER_WQ_CONSUMER_NOT_UNIQUE.raise();
+            boolean unfiltered = ConsumerState.filterOf(config).isAll()
+                    && config.filterSubject().isEmpty();
+            throw (unfiltered ? JsError.CONSUMER_WQ_MULTIPLE_UNFILTERED : JsError.CONSUMER_WQ_CONSUMER_NOT_UNIQUE)
+                    .raise();
         }
     }
 

@@ -287,7 +287,9 @@ class RequestTakeoverTest {
         List<Message> info = send("$JS.API.STREAM.INFO.KV_B", "");
         cluster.nodes.run(3 * SECOND);
 
-        assertThat(create).singleElement().matches(answer -> answer.payload().contains("\"code\":503,\"err_code\":10023"));
+        assertThat(create)
+                .singleElement()
+                .matches(answer -> answer.payload().contains("\"code\":503,\"err_code\":10023"));
         assertThat(info).singleElement().matches(answer -> answer.payload().contains("10118"));
     }
 }

@@ -297,7 +297,8 @@ class LostStoresTest {
         assertThat(cluster.publish("S.a", "x", "x")).isNull();
         assertThat(error(cluster.api("STREAM.INFO.S", ""))).isEqualTo(10118);
         assertThat(error(cluster.create("S", 1, ""))).isEqualTo(10118);
-        assertThat(error(cluster.api("CONSUMER.CREATE.S", "{\"stream_name\":\"S\",\"config\":{}}"))).isEqualTo(10023);
+        assertThat(error(cluster.api("CONSUMER.CREATE.S", "{\"stream_name\":\"S\",\"config\":{}}")))
+                .isEqualTo(10023);
         assertThat(error(cluster.api("STREAM.UPDATE.S", "{\"name\":\"S\",\"subjects\":[\"S.>\"],\"max_msgs\":1}")))
                 .isEqualTo(10118);
         assertThat(await(kept(node).restore(item.id(), ""))).isCompletedExceptionally();

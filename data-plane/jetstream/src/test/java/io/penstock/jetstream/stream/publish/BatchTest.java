@@ -380,6 +380,21 @@ class BatchTest {
     }
 
     @Test
+    void theCommitLearnsThatAnEarlierMessageFoundNoRoomInTheAccount() {
+        node.limits = new io.penstock.broker.internal.JetStreamLimits(
+                -1, 2000, -1, -1, -1, -1, -1, false, java.util.Map.of());
+        start("");
+        node.send("s.a", null, "x".repeat(3000), headers("a", 1, null));
+        refused(10002, last("s.a", "a", 2));
+        stage("s.a", "b", 1);
+        node.request("s.a", "x".repeat(3000), headers("b", 2, null));
+        stage("s.a", "b", 3);
+        refused(10002, last("s.a", "b", 4));
+        assertThat(messages()).isZero();
+        assertNothingHeld();
+    }
+
+    @Test
     void rollUpsDoNotTakeBackWhatTheBatchStores() {
         start(",\"allow_rollup_hdrs\":true");
         node.publish("s.a", "old");
