@@ -68,6 +68,15 @@ public final class JwtDecoder {
         }
     }
 
+    /** Whether a token that {@link #decodeAccount} has accepted forbids users that the account's identity key signed. */
+    public static boolean demandsSigningKeys(String token) throws InvalidTokenException {
+        try {
+            return payload(JWSObject.parse(token)).object("nats").bool("strict_signing_key_usage");
+        } catch (ParseException e) {
+            throw new InvalidTokenException("not a JWT of three base64url parts", e);
+        }
+    }
+
     /** The claims of a token that must be an account's. */
     public static AccountClaims decodeAccount(String token) throws InvalidTokenException {
         return expect(AccountClaims.class, token);

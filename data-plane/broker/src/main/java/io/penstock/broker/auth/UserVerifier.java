@@ -14,6 +14,8 @@ import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.broker.resolver.TrustChain;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.ClaimLimit;
+import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.TenantKeys;
@@ -155,6 +157,10 @@ final class UserVerifier {
         AccountClaims issuer = account.claims();
         Optional<SigningKey> key = issuer.signingKey(claims.issuer());
         if (claims.issuer().equals(issuer.subject())) {
+            if (!account.isProvisional() && demandsSigningKeys(account)) {
+                throw new RefusedException("user " + claims.subject() + " is signed by the identity key of account "
+                        + account.key() + ", which demands a signing key");
+            }
             if (account.isProvisional() || !trust.get().demandsSigningKeys(issuer.issuer())) {
                 return claims.limits();
             }
@@ -250,5 +256,13 @@ final class UserVerifier {
             return a == null ? b : a;
         }
         return a.isBefore(b) ? a : b;
+    }
+
+    private static boolean demandsSigningKeys(LoadedAccount account) throws RefusedException {
+        try {
+            return JwtDecoder.demandsSigningKeys(account.jwt());
+        } catch (InvalidTokenException e) {
+            throw new RefusedException("account " + account.key() + ": " + e.getMessage());
+        }
     }
 }

@@ -40,6 +40,7 @@ final class GeneratedClaims {
         String body = join(
                 "'limits':{" + join(NO_ACCOUNT_LIMITS, sometimes(this::limits)) + "}",
                 "'signing_keys':[" + keys + "]",
+                rarely("'strict_signing_key_usage':true"),
                 sometimes(() -> "'exports':[" + several(this::export) + "]"),
                 sometimes(() -> "'imports':[" + several(this::importOf) + "]"),
                 sometimes(() -> "'mappings':{" + mapping() + "}"),

@@ -186,14 +186,16 @@ class OperatorCalloutWireTest {
         assertThat(refusal(signedBy(other, other)))
                 .isEqualTo("Account \"%s\" not permitted as valid account option for auth callout for account \"%s\""
                         .formatted(other.publicKey(), home.publicKey()));
-        assertThat(refusal(signedBy(home, target)))
-                .isEqualTo("User JWT issuer \"" + home.publicKey() + "\" is not known");
+        String unknown = side == TestingSide.OURS
+                ? "User JWT issuer \"" + home.publicKey() + "\" is not known"
+                : "Jwt: unknown issuer: jwt: issuer public key required";
+        assertThat(refusal(signedBy(home, target))).isEqualTo(unknown);
         assertThat(refusal(r -> r.admit(target, ""))).isEqualTo("Auth callout signing key is unknown");
 
         push(home("", "*"));
 
-        assertThat(refusal(signedBy(home, other))).endsWith("is not known");
-        assertThat(refusal(signedBy(home, OPERATOR.system))).endsWith("is not known");
+        assertThat(refusal(signedBy(home, other))).isEqualTo(unknown);
+        assertThat(refusal(signedBy(home, OPERATOR.system))).isEqualTo(unknown);
         // The audience places a user in configuration mode only.
         try (TestingWire stays = login(r -> r.admit(home, other.publicKey()));
                 TestingWire moves = login(signedBy(other, other))) {
