@@ -15,6 +15,9 @@ import java.io.OutputStream;
  * @param state as the node reported it for the archive
  */
 record StreamPart(ObjectNode config, JsonNode state) {
+    /** The replicas that clients read. A tool that saw another number after a restore would replace the stream. */
+    private static final String SHOWN_REPLICAS = "_nats.replicas.shown";
+
     void writeTo(OutputStream out) throws IOException {
         byte[] json = Json.bytes(this);
         new DataOutputStream(out).writeInt(json.length);
@@ -29,7 +32,9 @@ record StreamPart(ObjectNode config, JsonNode state) {
     static ObjectNode configOf(JsonNode info) {
         ObjectNode config = info.path("config").deepCopy();
         if (config.get("metadata") instanceof ObjectNode metadata) {
-            metadata.properties().removeIf(entry -> entry.getKey().startsWith("_nats."));
+            metadata.properties()
+                    .removeIf(entry -> entry.getKey().startsWith("_nats.")
+                            && !entry.getKey().equals(SHOWN_REPLICAS));
             if (metadata.isEmpty()) {
                 config.remove("metadata");
             }
