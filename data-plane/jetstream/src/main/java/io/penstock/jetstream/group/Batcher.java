@@ -69,8 +69,10 @@ final class Batcher {
         private final List<Runnable> followers = new ArrayList<>();
         private final List<Lane> lanes = new ArrayList<>(2);
 
-        /** The records of an entry that was proposed in parts, or null. The log has {@link RecordType#KEEP_ORDER} in their first bytes. */
+        /** The records of an entry that was proposed in parts, or null. The log has {@link #flags} in their first bytes. */
         List<byte[]> records;
+
+        int flags;
 
         private long proposedAt;
 
@@ -144,6 +146,7 @@ final class Batcher {
     /** The sum of the {@link #weight}s of the waiting records. */
     private long waitingBytes;
 
+    private int flags = RecordType.KEEP_ORDER;
     private int inFlight;
     private long lastTime;
 
@@ -217,6 +220,11 @@ final class Batcher {
             return Math.max(ENTRIES_IN_FLIGHT, window.size());
         }
         return window.shortestNanos() < MIN_OVERLAP_NANOS ? 1 : Math.min(ENTRIES_IN_FLIGHT, window.size());
+    }
+
+    /** Gives all later entries the bit {@link RecordType#SAFE_RULES}. */
+    void useSafeRules() {
+        flags |= RecordType.SAFE_RULES;
     }
 
     void stopLingering() {
@@ -297,6 +305,7 @@ final class Batcher {
         lastTime = time + entry.waiters.size();
         entry.proposedAt = lastProposedAt;
         entry.depth = ++inFlight;
+        entry.flags = flags;
         // Raft needs an entry in one array.
         if (log instanceof SoloLog solo && size > MIN_PARTS_BYTES && size / chosen.size() >= LARGE_RECORD_BYTES) {
             entry.records = List.copyOf(chosen);
@@ -306,14 +315,14 @@ final class Batcher {
         }
         ByteWriter bytes = new ByteWriter(size + ReplicatedLog.SPARE_BYTES);
         for (byte[] record : chosen) {
-            head(bytes, record).raw(record, 1, record.length - 1);
+            head(bytes, record, flags).raw(record, 1, record.length - 1);
         }
         chosen.clear();
         log.propose(time, bytes.array(), bytes.length(), entry, async);
     }
 
-    private static ByteWriter head(ByteWriter out, byte[] record) {
-        return out.varint(record.length).u8(record[0] | RecordType.KEEP_ORDER);
+    private static ByteWriter head(ByteWriter out, byte[] record, int flags) {
+        return out.varint(record.length).u8(record[0] | flags);
     }
 
     private static ByteBuffer[] parts(Entry entry) {
@@ -322,7 +331,7 @@ final class Batcher {
         int next = 0;
         for (byte[] record : entry.records) {
             int start = heads.length();
-            head(heads, record);
+            head(heads, record, entry.flags);
             parts[next++] = ByteBuffer.wrap(heads.array(), start, heads.length() - start);
             parts[next++] = ByteBuffer.wrap(record, 1, record.length - 1);
         }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.group;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.assignment.Assignments;
@@ -94,6 +95,9 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
 
     /** Proposes what is gathered, unless the node's clock waits for its first comparison. */
     public void pump() {
+        if (hasRecords() && supports(ClusterFeature.SAFE_DEFAULTS)) {
+            batcher.useSafeRules();
+        }
         long wait = context.clock().starting() ? CLOCK_POLL_NANOS : batcher.pump();
         if (wait > 0 && hasRecords() && !pumpScheduled) {
             pumpScheduled = true;
@@ -164,7 +168,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
         int position = 0;
         for (byte[] record : own.records) {
             byte type = record[0];
-            record[0] = (byte) (type | RecordType.KEEP_ORDER);
+            record[0] = (byte) (type | own.flags);
             ApplyResult result = streams.apply(index, position, timestampNanos + position, record, 0, record.length);
             // The waiter may propose the record again.
             record[0] = type;

@@ -105,6 +105,15 @@ public enum RecordType {
      */
     public static final int KEEP_ORDER = 0x80;
 
+    /**
+     * Another such bit. Every node had {@code ClusterFeature.SAFE_DEFAULTS} when the record was written, so it is applied
+     * by the rules of that feature.
+     */
+    public static final int SAFE_RULES = 0x40;
+
+    /** The bits of the type's byte that are no part of the type. */
+    public static final int FLAGS = KEEP_ORDER | SAFE_RULES;
+
     private static final RecordType[] BY_CODE = new RecordType[64];
 
     static {

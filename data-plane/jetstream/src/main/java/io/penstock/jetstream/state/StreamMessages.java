@@ -63,6 +63,7 @@ final class StreamMessages {
 
     private boolean changed = true;
     private boolean keepOrder = true;
+    private boolean safeRules = true;
 
     StreamMessages(StreamStore store, boolean replicated, StartSearches searches) {
         this.store = store;
@@ -94,6 +95,15 @@ final class StreamMessages {
 
     void keepOrder(boolean keep) {
         keepOrder = keep;
+    }
+
+    /** Whether the record that is being applied has the bit {@link RecordType#SAFE_RULES}. */
+    boolean safeRules() {
+        return safeRules;
+    }
+
+    void safeRules(boolean safe) {
+        safeRules = safe;
     }
 
     /** The time of a new message: {@code now}, unless the stream holds messages and its last time is later. */

@@ -188,7 +188,7 @@ public final class StreamSet {
     public ApplyResult apply(long index, int position, long now, byte[] bytes, int offset, int end) {
         ByteReader in = new ByteReader(bytes, offset, end);
         int code = in.u8();
-        RecordType type = RecordType.of(code & ~RecordType.KEEP_ORDER);
+        RecordType type = RecordType.of(code & ~RecordType.FLAGS);
         if (type == RecordType.STREAM_CREATE) {
             return create(index * POSITIONS + position, now, in);
         }
@@ -221,6 +221,7 @@ public final class StreamSet {
             return new ApplyResult.Refused(JsError.STREAM_OFFLINE_REASON.of(stream.failure()));
         }
         stream.intake().keepOrder((code & RecordType.KEEP_ORDER) != 0 || stream.isVolatile());
+        stream.messages().safeRules((code & RecordType.SAFE_RULES) != 0 || stream.isVolatile());
         try {
             return type == RecordType.STREAM_DELETE ? delete(stream) : change(type, stream, now, in);
         } catch (JsException e) {
