@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import static io.penstock.controlplane.testing.Registry.avro;
 import static io.penstock.controlplane.testing.Registry.schema;
 import static io.penstock.controlplane.testing.Registry.with;
@@ -67,8 +68,22 @@ class SchemaRegistryTest extends PlanTest {
     }
 
     @Test
-    void warnsOfAKeywordThatIsNotChecked() {
+    void aJsonSchemaGetsTheDraftThatItsKeywordsNeed() {
         var tuple = schema("JSON", "{'prefixItems':[{'type':'number'}]}");
+        assertVersion(registry.register("a", tuple), 1, 1);
+        assertVersion(registry.register("a", tuple), 1, 1);
+        assertVersion(registry.post("/subjects/a", tuple), 1, 1);
+        JsonNode stored = registry.get("/subjects/a/versions/1").body();
+        assertThat(stored.path("schema").asText()).contains("draft/2020-12");
+        assertThat(stored.has("warnings")).isFalse();
+    }
+
+    @Test
+    void anImportedJsonSchemaKeepsItsDraftAndWarnsOfAKeywordThatIsNotChecked() {
+        var tuple = schema("JSON", "{'prefixItems':[{'type':'number'}]}");
+        registry.put("/mode", "mode", "IMPORT");
+        assertVersion(registry.register("a", with(tuple, "id", 7)), 1, 7);
+        registry.delete("/mode");
         assertThat(List.of(
                         registry.post("/compatibility/subjects/a/versions", tuple),
                         registry.register("a", tuple),

@@ -202,6 +202,14 @@ class AvroTest {
     }
 
     @Test
+    void aTimeKeepsItsUnit() {
+        Definition millis = avro("{'type':'long','logicalType':'timestamp-millis'}");
+        assertThat(problems(avro("{'type':'long','logicalType':'timestamp-micros'}"), millis))
+                .contains("timestamp-millis would be read as timestamp-micros");
+        assertThat(problems(millis, avro("'long'"))).isEqualTo("none");
+    }
+
+    @Test
     void aDecimalKeepsItsScale() {
         Definition cents = avro("{'type':'bytes','logicalType':'decimal','precision':9,'scale':2}");
         assertThat(problems(avro("{'type':'bytes','logicalType':'decimal','precision':12,'scale':2}"), cents))

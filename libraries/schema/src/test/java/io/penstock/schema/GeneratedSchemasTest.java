@@ -1,5 +1,6 @@
 package io.penstock.schema;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import static io.penstock.schema.Samples.bound;
 import static io.penstock.schema.Samples.check;
 import static io.penstock.schema.Samples.resource;
@@ -132,7 +133,16 @@ class GeneratedSchemasTest {
     }
 
     @Test
-    void warnsOfTheTupleThatPydanticLeavesUnchecked() throws IOException {
+    void checksPydanticsTuple() throws IOException {
+        JsonNode sample = read("pydantic-orders");
+        ObjectNode order = sample.get("valid").deepCopy();
+        order.withArrayProperty("place").set(0, "north");
+        assertThat(check(bound(parse(SchemaType.JSON, sample.get("schema").toString())), utf8("[" + order + "]")))
+                .contains("at $[0].place[0]");
+    }
+
+    @Test
+    void warnsOfPydanticsTupleInAnImportedSchema() throws IOException {
         assertThat(SchemaParser.warnings(
                         SchemaType.JSON, read("pydantic-orders").get("schema").toString()))
                 .containsExactly(

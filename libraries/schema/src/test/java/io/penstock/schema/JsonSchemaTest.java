@@ -162,12 +162,26 @@ class JsonSchemaTest {
             {'dependentRequired':{'a':['b']}} | {'a':1} | dependentRequired at $ is not
             {'definitions':{'n':{}},'items':{'$ref':'#/definitions/n','minimum':2}} | [1] | minimum beside $ref at $.items is not
             """)
-    void warnsOfAKeywordThatItsDraftIgnores(String schema, String payload, String warning) {
-        assertThat(check(bound(json(schema)), payload)).isEqualTo("valid");
+    void checksAKeywordOfALaterDraftUnlessTheSchemaWasImported(String schema, String payload, String warning) {
+        assertThat(check(bound(json(schema)), payload)).startsWith("schema violation");
+        assertThatThrownBy(() -> json("{'$schema':'http://json-schema.org/draft-07/schema#'," + schema.substring(1)))
+                .hasMessageContaining("is not checked, because the schema is draft 7");
+        var imported = SchemaParser.parseImported(SchemaType.JSON, Samples.quoted(schema), List.of(), Map.of());
+        assertThat(check(bound(imported.definition()), payload)).isEqualTo("valid");
         assertThat(warnings(schema)).singleElement().asString().startsWith(warning);
         String declared = "{" + DRAFT_2020 + "," + schema.substring(1);
         assertThat(check(bound(json(declared)), payload)).startsWith("schema violation");
         assertThat(warnings(declared)).isEmpty();
+    }
+
+    @Test
+    void anInferredDraftKeepsTheKeywordsOfDraft7() {
+        assertThat(check(bound(json("{'items':[{'type':'number'}],'unevaluatedItems':false}")), "[1,2]"))
+                .startsWith("schema violation");
+        assertThat(check(bound(json("{'dependencies':{'a':['b']},'prefixItems':[{}]}")), "{'a':1}"))
+                .startsWith("schema violation");
+        assertThatThrownBy(() -> json("{'prefixItems':[{}],'additionalItems':false}"))
+                .hasMessageContaining("additionalItems at $ is not checked");
     }
 
     @Test

@@ -271,7 +271,10 @@ class ProtobufTest {
             optional int32 a = 1; map<int32, M> m = 2; | optional int64 renamed = 1; optional M added = 3; | none
             optional int32 a = 1; | oneof o { int32 a = 1; int32 b = 2; } | none
             optional int32 a = 1; | optional sint32 a = 1; | cannot be read as sint32
-            optional fixed32 a = 1; optional sfixed64 b = 2; | optional sfixed32 a = 1; optional fixed64 b = 2; | none
+            optional uint32 a = 1; optional sint32 b = 2; | optional int64 a = 1; optional sint64 b = 2; | none
+            optional int64 a = 1; | optional int32 a = 1; | cannot be read as int32
+            optional int32 a = 1; | optional uint64 a = 1; | cannot be read as uint64
+            optional fixed32 a = 1; | optional sfixed32 a = 1; | cannot be read as sfixed32
             optional sfixed32 a = 1; | optional sfixed64 a = 1; | cannot be read as sfixed64
             `` | required int32 id = 1; | field 'id' (1) is required
             message N {} | `` | lacks message 'N'

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.schema;
 
+import java.util.function.Function;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryReference;
@@ -83,15 +84,21 @@ class Candidates {
                 "Invalid " + type + " schema" + (input.schemaType() == null ? " (no schemaType was given)" : "");
         ParsedSchema parsed =
                 work.compute(context, () -> SchemaParser.parseImported(type, source, byId, basis.imports()));
-        SchemaTexts.Text text = new SchemaTexts.Text(parsed.definition(), parsed.text(), byVersion);
-        List<Integer> equalIds = tenancy.runAs(caller.orgId(), _ -> texts.idsOf(account, text));
-        if (equalIds.isEmpty()
-                && SchemaParser.hasStricterRules(type, source)
-                && basis.settings().mode() != Settings.Mode.IMPORT) {
-            // Only a new schema must pass these rules. Serializers must still find an imported one.
-            work.compute(context, () -> SchemaParser.parse(type, source, byId, basis.imports()));
+        Function<ParsedSchema, Candidate> lookUp = read -> {
+            SchemaTexts.Text text = new SchemaTexts.Text(read.definition(), read.text(), byVersion);
+            return new Candidate(account, name, basis, text, tenancy.runAs(caller.orgId(), _ -> texts.idsOf(account, text)));
+        };
+        Candidate lenient = lookUp.apply(parsed);
+        // Only a new schema must pass the stricter rules. Serializers must still find an imported one. A JSON schema
+        // may check more under them, so it is new to every name that lacks it.
+        boolean known = type == SchemaType.JSON
+                ? lenient.matches(withDeleted).findAny().isPresent()
+                : !lenient.equalIds().isEmpty();
+        if (known || basis.settings().mode() == Settings.Mode.IMPORT || !SchemaParser.hasStricterRules(type, source)) {
+            return lenient;
         }
-        return new Candidate(account, name, basis, text, equalIds);
+        ParsedSchema strict = work.compute(context, () -> SchemaParser.parse(type, source, byId, basis.imports()));
+        return strict.definition().equals(parsed.definition()) ? lenient : lookUp.apply(strict);
     }
 
     private Basis basis(String account, String name, List<RegistryReference> references, boolean withDeleted) {

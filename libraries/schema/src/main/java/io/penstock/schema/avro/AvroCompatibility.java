@@ -56,6 +56,11 @@ public final class AvroCompatibility {
                 && !read.equals(written)) {
             findings.add(path, "the writer's decimal has scale " + written + ", the reader's " + read);
         }
+        if (reader.getProp(AvroType.UNIT) instanceof String read
+                && writer.getProp(AvroType.UNIT) instanceof String written
+                && !read.equals(written)) {
+            findings.add(path, "the writer's " + written + " would be read as " + read);
+        }
         switch (reader.getType()) {
             case ARRAY -> compare(reader.getElementType(), writer.getElementType(), path + "[*]");
             case MAP -> compare(reader.getValueType(), writer.getValueType(), path + ".*");

@@ -16,6 +16,10 @@ import org.apache.avro.Schema;
 /** Checks and decodes Avro's binary encoding. */
 public final class AvroType implements PayloadType {
     static final String DECIMAL_SCALE = "decimalScale";
+
+    /** The logical type of a whole number, such as {@code timestamp-millis}. */
+    static final String UNIT = "unit";
+
     private static final int MAX_DECIMAL_BYTES = 40;
 
     private final Schema root;

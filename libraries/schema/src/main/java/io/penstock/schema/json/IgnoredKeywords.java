@@ -1,5 +1,7 @@
 package io.penstock.schema.json;
 
+import io.penstock.schema.SchemaException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
@@ -13,6 +15,10 @@ import java.util.Set;
 /** Finds the keywords that look like rules but have no effect in a schema's draft. */
 public final class IgnoredKeywords {
     private static final String LATEST = "https://json-schema.org/draft/2020-12/schema";
+    private static final String USE_LATEST = "To check it, set \"$schema\": \"" + LATEST + "\".";
+
+    /** The last draft in which {@code items} may be a list. */
+    private static final String WITH_OLD_TUPLES = "https://json-schema.org/draft/2019-09/schema";
 
     /** The draft that introduced each keyword. 2019-09 counts as 8 and 2020-12 as 9. */
     private static final Map<String, Integer> SINCE = Map.ofEntries(
@@ -42,6 +48,11 @@ public final class IgnoredKeywords {
     /** One warning for each keyword, at its first place. */
     private final Map<String, String> warnings = new LinkedHashMap<>();
 
+    /** The schema that has the first of them. */
+    private JsonNode first;
+
+    private boolean hasOldTuples;
+
     private IgnoredKeywords(JsonSource source) {
         JsonNode declared = source.root().path("$schema");
         Dialect dialect =
@@ -54,14 +65,25 @@ public final class IgnoredKeywords {
             case DRAFT_2020_12 -> 9;
         };
         reading = declared.isTextual()
-                ? "the schema is draft " + (draft == 8 ? "2019-09" : String.valueOf(draft))
+                ? "the schema is draft " + (draft == 9 ? "2020-12" : draft == 8 ? "2019-09" : String.valueOf(draft))
                 : "a schema without $schema is draft 7";
+        visit(source.root(), "$");
     }
 
     public static List<String> warnings(JsonSource source) {
+        return List.copyOf(new IgnoredKeywords(source).warnings.values());
+    }
+
+    /** Adds to a schema without {@code $schema} the draft that its keywords need, and refuses one that still has any without effect. */
+    public static void requireNone(JsonSource source) {
         IgnoredKeywords found = new IgnoredKeywords(source);
-        found.visit(source.root(), "$");
-        return List.copyOf(found.warnings.values());
+        if (found.first != null && source.root() instanceof ObjectNode root && !root.has("$schema")) {
+            root.put("$schema", found.hasOldTuples ? WITH_OLD_TUPLES : LATEST);
+            found = new IgnoredKeywords(source);
+        }
+        if (found.first != null) {
+            throw source.mistake(found.first, found.warnings.values().iterator().next());
+        }
     }
 
     private static Set<String> words(String text) {
@@ -73,12 +95,15 @@ public final class IgnoredKeywords {
             visit(schema.get(i), path + "[" + i + "]");
         }
         schema.forEachEntry((keyword, argument) -> {
+            hasOldTuples |= keyword.equals("items") && argument.isArray();
             if (SINCE.getOrDefault(keyword, 0) > draft) {
-                warn(keyword, path, "");
+                warn(schema, keyword, path, "", USE_LATEST);
+            } else if (draft == 9 && keyword.equals("additionalItems")) {
+                warn(schema, keyword, path, "", "Beside prefixItems, it is called items.");
             } else if (draft <= 7
                     && schema.has("$ref")
                     && (OTHER_RULES.contains(keyword) || WITH_SCHEMAS.contains(keyword))) {
-                warn(keyword, path, " beside $ref");
+                warn(schema, keyword, path, " beside $ref", USE_LATEST);
             }
             if (WITH_NAMED_SCHEMAS.contains(keyword)) {
                 argument.forEachEntry((name, one) -> visit(one, Findings.child(path + "." + keyword, name)));
@@ -88,10 +113,11 @@ public final class IgnoredKeywords {
         });
     }
 
-    private void warn(String keyword, String path, String place) {
+    private void warn(JsonNode schema, String keyword, String path, String place, String remedy) {
+        first = first == null ? schema : first;
         warnings.computeIfAbsent(
                 keyword,
-                _ -> "%s%s at %s is not checked, because %s. To check it, set \"$schema\": \"%s\"."
-                        .formatted(keyword, place, path, reading, LATEST));
+                _ -> "%s%s at %s is not checked, because %s. %s"
+                        .formatted(keyword, place, path, reading, remedy));
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.schema.protobuf;
 
+import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -108,7 +109,7 @@ public final class ProtoCompatibility {
     private void compareFields(FieldDescriptor reader, FieldDescriptor writer) {
         boolean textAsBytes =
                 reader.getType() == FieldDescriptor.Type.BYTES && writer.getType() == FieldDescriptor.Type.STRING;
-        if (encoding(reader) != encoding(writer) && !textAsBytes) {
+        if (!holdsEveryValue(reader.getType(), writer.getType()) && !textAsBytes) {
             report(reader, "is written as " + typeName(writer) + " and cannot be read as " + typeName(reader));
         } else if (writer.isRepeated() && !reader.isRepeated()) {
             report(reader, "is repeated for the writer, but not for the reader");
@@ -133,13 +134,15 @@ public final class ProtoCompatibility {
         }
     }
 
-    private static FieldDescriptor.Type encoding(FieldDescriptor field) {
-        return switch (field.getType()) {
-            case INT32, UINT32, UINT64, BOOL, ENUM -> FieldDescriptor.Type.INT64;
-            case SINT32 -> FieldDescriptor.Type.SINT64;
-            case SFIXED32 -> FieldDescriptor.Type.FIXED32;
-            case SFIXED64 -> FieldDescriptor.Type.FIXED64;
-            default -> field.getType();
+    /** Protobuf reads any number of the same encoding, but it cuts a large one and may change its sign. */
+    private static boolean holdsEveryValue(Type reader, Type writer) {
+        return switch (reader) {
+            case INT32, ENUM -> writer == Type.INT32 || writer == Type.ENUM || writer == Type.BOOL;
+            case UINT32 -> writer == Type.UINT32 || writer == Type.BOOL;
+            case INT64 -> writer == Type.INT64 || writer == Type.UINT32 || holdsEveryValue(Type.INT32, writer);
+            case UINT64 -> writer == Type.UINT64 || holdsEveryValue(Type.UINT32, writer);
+            case SINT64 -> writer == Type.SINT64 || writer == Type.SINT32;
+            default -> writer == reader;
         };
     }
 

@@ -54,12 +54,12 @@ public final class SchemaParser {
         return parsed;
     }
 
-    /** Whether {@link #parse} may refuse a text that {@link #parseImported} accepts. */
+    /** Whether {@link #parse} may refuse or read otherwise a text that {@link #parseImported} accepts. */
     public static boolean hasStricterRules(SchemaType type, String text) {
-        return type == SchemaType.AVRO || LOST_LETTER.matcher(text).find();
+        return type == SchemaType.AVRO || LOST_LETTER.matcher(text).find() || !warnings(type, text).isEmpty();
     }
 
-    /** As {@link #parse}, but accepts what other registries hold: lost letters, any Avro name, unfit defaults. */
+    /** As {@link #parse}, but accepts what other registries hold: lost letters, ignored keywords, any Avro name, unfit defaults. */
     public static ParsedSchema parseImported(
             SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known) {
         return read(type, text, references, known, Rules.IMPORTED);
@@ -68,7 +68,7 @@ public final class SchemaParser {
     /** Says what a parsed schema's text seems to demand but does not. */
     public static List<String> warnings(SchemaType type, String text) {
         return type == SchemaType.JSON
-                ? IgnoredKeywords.warnings(JsonSource.read(text, new Budget(Long.MAX_VALUE)))
+                ? IgnoredKeywords.warnings(JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)))
                 : List.of();
     }
 
@@ -83,7 +83,7 @@ public final class SchemaParser {
         Budget budget = new Budget(Budget.MAX_COMPILE_STEPS);
         Forms forms = Budget.bounded("compile", () -> switch (type) {
             case AVRO -> avro(JsonSource.read(clean, budget), imports, budget, rules);
-            case JSON -> json(JsonSource.read(clean, budget), imports, budget);
+            case JSON -> json(JsonSource.read(clean, budget), imports, budget, rules);
             case PROTOBUF -> protobuf(clean, imports, budget);
         });
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(forms.text)) {
@@ -115,7 +115,10 @@ public final class SchemaParser {
                 (normalised.isTextual() ? normalised : source.root()).toString());
     }
 
-    private static Forms json(JsonSource source, Map<String, Definition> imports, Budget budget) {
+    private static Forms json(JsonSource source, Map<String, Definition> imports, Budget budget, Rules rules) {
+        if (rules == Rules.NEW) {
+            IgnoredKeywords.requireNone(source);
+        }
         MetaSchemas.check(source, new Budget(Budget.MAX_COMPILE_STEPS));
         JsonCompiler.compile(source, imports, budget);
         return new Forms(
