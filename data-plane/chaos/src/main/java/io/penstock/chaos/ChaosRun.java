@@ -1,5 +1,6 @@
 package io.penstock.chaos;
 
+import io.penstock.chaos.workload.DelayedJobs;
 import io.penstock.chaos.check.GapAim;
 import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.fault.FailingStore;
@@ -83,12 +84,17 @@ final class ChaosRun {
             Optional<ArchiveLoad> archived =
                     Optional.ofNullable(store).map(s3 -> new ArchiveLoad(cluster, s3, seed, violations));
             archived.ifPresent(load -> prepare(executable, load::prepare));
+            // It comes after the archive, which refuses a stream with schedules. nats-server would deliver them early.
+            Optional<DelayedJobs> delayed = Optional.of(new DelayedJobs(cluster, fault != Fault.F13, violations))
+                    .filter(_ -> StrictBroker.isOurs(executable));
+            delayed.ifPresent(jobs -> prepare(executable, jobs::prepare));
             try (Terms terms = new Terms(cluster)) {
                 neighbour.start();
                 full.start();
                 small.start();
                 republishing.start();
                 archived.ifPresent(ArchiveLoad::start);
+                delayed.ifPresent(DelayedJobs::start);
                 workload.start();
                 workload.gap().restart();
                 sleep(quiet);
@@ -110,6 +116,7 @@ final class ChaosRun {
                 small.stop();
                 republishing.stop();
                 archived.ifPresent(ArchiveLoad::stop);
+                delayed.ifPresent(DelayedJobs::finish);
                 // The neighbours first: the workload's check makes other nodes lead.
                 check(neighbour::check, violations);
                 check(full::check, violations);
