@@ -1,5 +1,8 @@
 package io.penstock.protocol.schedule;
 
+import java.time.zone.ZoneOffsetTransition;
+import java.time.ZoneOffset;
+import java.time.LocalDateTime;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -18,6 +21,7 @@ import java.util.regex.Pattern;
 record Cron(long seconds, long minutes, long hours, long days, long months, long weekdays, boolean eitherDay) {
     private static final int SEARCHED_YEARS = 5;
     private static final long UNRESTRICTED = 1L << 63;
+    private static final long ALL_HOURS = (1L << 24) - 1;
     private static final Pattern SPACES = Pattern.compile("\\s+");
     private static final Pattern ITEM = Pattern.compile("([^-/]+)(?:-([^-/]+))?(?:/([^/]+))?");
     private static final Pattern NUMBER = Pattern.compile("\\+?[0-9]{1,18}");
@@ -100,10 +104,29 @@ record Cron(long seconds, long minutes, long hours, long days, long months, long
     }
 
     /**
-     * The first matching second after a time; null when five years have none. A local time that a change of the clocks
-     * leaves out does not match, and one that it repeats matches twice.
+     * The first firing after a time; null when five years have none. A pattern that names its hours fires once for a local
+     * time: when the clocks have jumped over it, or the first time that they show it. One for every hour follows the clocks.
      */
     Instant next(Instant after, ZoneId zone) {
+        if ((hours & ALL_HOURS) == ALL_HOURS) {
+            return nextShown(after, zone);
+        }
+        Instant local = LocalDateTime.ofInstant(after, zone).toInstant(ZoneOffset.UTC);
+        while ((local = nextShown(local, ZoneOffset.UTC)) != null) {
+            LocalDateTime time = LocalDateTime.ofInstant(local, ZoneOffset.UTC);
+            ZoneOffsetTransition change = zone.getRules().getTransition(time);
+            Instant firing = change != null && change.isGap()
+                    ? change.getInstant()
+                    : time.atZone(zone).toInstant();
+            if (firing.isAfter(after)) {
+                return firing;
+            }
+        }
+        return null;
+    }
+
+    /** The first second after a time at which the zone's clocks match. */
+    private Instant nextShown(Instant after, ZoneId zone) {
         ZonedDateTime time =
                 after.truncatedTo(ChronoUnit.SECONDS).plusSeconds(1).atZone(zone);
         int lastYear = time.getYear() + SEARCHED_YEARS;

@@ -22,8 +22,14 @@ class TimingTest {
         0 0 9 * * mon-wed      | UTC           | 2027-01-15T08:00:00Z     | 2027-01-18T09:00:00Z
         0 0 0 20 * sat         | UTC           | 2027-01-15T08:00:00Z     | 2027-01-16T00:00:00Z
         0 0 0 */10 * sat       | UTC           | 2027-01-16T08:00:00Z     | 2027-01-21T00:00:00Z
-        0 30 2 * * *           | Europe/Berlin | 2027-03-27T02:00:00Z     | 2027-03-29T00:30:00Z
-        0 30 2 * * *           | Europe/Berlin | 2027-10-31T00:30:00Z     | 2027-10-31T01:30:00Z
+        0 30 2 * * *           | Europe/Berlin | 2027-03-27T02:00:00Z     | 2027-03-28T01:00:00Z
+        0 30 2 * * *           | Europe/Berlin | 2027-03-28T01:00:00Z     | 2027-03-29T00:30:00Z
+        0 30 2,3 * * *         | Europe/Berlin | 2027-03-28T01:00:00Z     | 2027-03-28T01:30:00Z
+        @daily                 | America/Santiago | 2027-09-04T12:00:00Z  | 2027-09-05T04:00:00Z
+        0 30 2 * * *           | Europe/Berlin | 2027-10-30T12:00:00Z     | 2027-10-31T00:30:00Z
+        0 30 2 * * *           | Europe/Berlin | 2027-10-31T00:30:00Z     | 2027-11-01T01:30:00Z
+        0 30 2 * * *           | Europe/Berlin | 2027-10-31T01:10:00Z     | 2027-11-01T01:30:00Z
+        0 30 * * * *           | Europe/Berlin | 2027-10-31T00:30:00Z     | 2027-10-31T01:30:00Z
         """)
     void findsTheNextFiring(String pattern, String zone, Instant after, String expected) {
         assertThat(GoTime.format(Timing.parse(pattern, false).after(GoTime.nanos(after), ZoneId.of(zone))))
