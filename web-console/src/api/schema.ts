@@ -5185,7 +5185,7 @@ export interface paths {
         put?: never;
         /**
          * Suspend a tenant and keep its data
-         * @description The tenant can delete nothing, and what it has deleted is not purged. Streams' own age limits and TTLs still apply.
+         * @description The tenant can delete nothing, what it has deleted is not purged, and nothing expires.
          */
         post: operations["holdTenant"];
         delete?: never;

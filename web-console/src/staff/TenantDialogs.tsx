@@ -55,7 +55,7 @@ export function HoldDialog({ tenant, onClose }: TenantDialogProps) {
     <StaffDialog
       danger
       act="Hold tenant"
-      lead={`Suspends ${tenant.name} and keeps its data: nobody can delete anything, and nothing is purged. Streams' own age limits and TTLs still remove messages. The owners are mailed.`}
+      lead={`Suspends ${tenant.name} and keeps its data: nobody can delete anything, and nothing is purged or expires. The owners are mailed.`}
       onClose={onClose}
       send={async (note) => {
         await api.POST('/v1/staff/tenants/{org}/actions/hold', {
@@ -81,7 +81,7 @@ export function ReleaseHoldDialog({ tenant, onClose }: TenantDialogProps) {
   return (
     <StaffDialog
       act="Release hold"
-      lead={`${tenant.name} can delete its data again, and purges that waited go ahead. It stays suspended until you restore it.`}
+      lead={`${tenant.name} can delete its data again, and purges and expiry that waited go ahead at once. It stays suspended until you restore it.`}
       onClose={onClose}
       send={async (note) => {
         await api.POST('/v1/staff/tenants/{org}/actions/release-hold', {

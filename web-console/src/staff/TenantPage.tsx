@@ -59,8 +59,7 @@ function Notices({
     <div style={{ marginBottom: 22 }}>
       {heldSince ? (
         <Note tone="held" title={`On hold since ${dayText(heldSince)}.`}>
-          Nobody can delete anything of this tenant, and nothing is purged. Streams' own age limits and TTLs still
-          apply.
+          Nobody can delete anything of this tenant, and nothing is purged or expires.
         </Note>
       ) : null}
       {expiresAt && !heldSince ? (

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.PlanTest;
+import io.penstock.controlplane.olddata.UnclaimedHolds;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -323,6 +325,21 @@ class DeskTest extends PlanTest {
         String sub = UUID.randomUUID().toString();
         bean(TestingUserDirectory.class).makeStaff(sub);
         return new ApiClient(base).signInAsStaff(sub, sub + "@staff.test");
+    }
+
+    @Test
+    void aHoldIsInTheClaimsUntilItIsReleased() {
+        BooleanSupplier claimed = () -> accountService.account(tenant.account()) != null
+                && accountService.account(tenant.account()).tags().contains("penstock.legal_hold");
+        hold();
+        await(claimed::getAsBoolean);
+        succeeded(staff.post(path + "/actions/release-hold", NOTE));
+        await(() -> !claimed.getAsBoolean());
+
+        // This is all that 0.6.0 does.
+        PostgresResource.force("update organization set held_since = now() where id = '" + tenant.org() + "'");
+        bean(UnclaimedHolds.class).round();
+        await(claimed::getAsBoolean);
     }
 
     private void hold() {

@@ -1,11 +1,11 @@
 package io.penstock.controlplane.streams;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import static io.penstock.controlplane.testing.Registry.avro;
 import static io.penstock.controlplane.testing.Registry.schema;
 import static io.penstock.controlplane.testing.Registry.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.penstock.controlplane.PlanTest;
 import io.penstock.controlplane.testing.ApiClient;

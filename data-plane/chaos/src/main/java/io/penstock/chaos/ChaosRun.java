@@ -1,6 +1,5 @@
 package io.penstock.chaos;
 
-import io.penstock.chaos.workload.DelayedJobs;
 import io.penstock.chaos.check.GapAim;
 import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.fault.FailingStore;
@@ -12,6 +11,7 @@ import io.penstock.chaos.host.Client;
 import io.penstock.chaos.host.Terms;
 import io.penstock.chaos.workload.ArchiveLoad;
 import io.penstock.chaos.workload.CutOffReads;
+import io.penstock.chaos.workload.DelayedJobs;
 import io.penstock.chaos.workload.FullAccount;
 import io.penstock.chaos.workload.Neighbour;
 import io.penstock.chaos.workload.Republishing;

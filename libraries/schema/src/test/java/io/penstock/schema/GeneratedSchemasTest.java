@@ -1,6 +1,5 @@
 package io.penstock.schema;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import static io.penstock.schema.Samples.bound;
 import static io.penstock.schema.Samples.check;
 import static io.penstock.schema.Samples.resource;
@@ -8,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.schema.Binding.Framing;
 import io.penstock.schema.check.CompiledBundle;
 import io.penstock.schema.check.CompiledSchema;

@@ -9,6 +9,8 @@ import java.util.List;
 final class RestoreClaims {
     private static final JetStreamClaimLimits UNLIMITED = new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false);
 
+    private static final String LEGAL_HOLD = "penstock.legal_hold";
+
     private RestoreClaims() {}
 
     static boolean isRestoring(AccountClaims claims) {
@@ -17,7 +19,8 @@ final class RestoreClaims {
 
     /**
      * Only management users can connect, so no client makes a stream whose name the restore needs. Limits and tags are
-     * left out, because an account may hold streams that its limits, restriction or regions would now refuse.
+     * left out, because an account may hold streams that its limits, restriction or regions would now refuse. Only a
+     * legal hold stays, or the restored messages would expire.
      */
     static AccountClaims of(AccountClaims claims) {
         return claims.toBuilder()
@@ -25,7 +28,7 @@ final class RestoreClaims {
                         .filter(key -> key.scope() != null
                                 && ManagementGroup.ROLE.equals(key.scope().role()))
                         .toList())
-                .tags(List.of())
+                .tags(claims.tags().contains(LEGAL_HOLD) ? List.of(LEGAL_HOLD) : List.of())
                 .limits(AccountLimits.UNLIMITED.withJetStream(UNLIMITED))
                 .build();
     }

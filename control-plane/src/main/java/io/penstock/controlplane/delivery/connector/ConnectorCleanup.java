@@ -53,6 +53,11 @@ class ConnectorCleanup implements DueHandler {
     }
 
     @Override
+    public boolean removesData() {
+        return true;
+    }
+
+    @Override
     public String kind() {
         return KIND;
     }

@@ -193,8 +193,7 @@ public class TenantSupportResource {
     @Endpoint(
             id = "holdTenant",
             summary = "Suspend a tenant and keep its data",
-            description =
-                    "The tenant can delete nothing, and what it has deleted is not purged. Streams' own age limits and TTLs still apply.")
+            description = "The tenant can delete nothing, what it has deleted is not purged, and nothing expires.")
     public TenantOrganization hold(@PathParam("org") String org, Body<SuspendRequest> body) {
         SuspendRequest form = body.read();
         // The suspension shuts out clients, which could delete through the broker.
@@ -206,7 +205,7 @@ public class TenantSupportResource {
                 form.note(),
                 () -> holds.place(org, clock.instant()),
                 "Your Penstock organisation is on hold",
-                "Clients cannot connect, messages cannot be read, and nothing can be changed or deleted until our staff"
+                "Clients cannot connect, messages cannot be read, and nothing can be changed, be deleted or expire until our staff"
                         + " release the hold. You can still see your settings, revoke credentials and pay invoices."
                         + " Contact support.");
     }
@@ -228,7 +227,7 @@ public class TenantSupportResource {
                 form.note(),
                 () -> holds.release(org),
                 "The hold on your Penstock organisation has ended",
-                "You can delete data again, and deletions that waited now take effect. Clients can connect once our staff"
+                "You can delete data again, and deletions and expiry that waited now take effect. Clients can connect once our staff"
                         + " have ended the suspension too.");
     }
 
@@ -241,6 +240,7 @@ public class TenantSupportResource {
                 () -> tenancy.runAs(org, Actors.STAFF, scope -> {
                     pool.lock(org);
                     if (work.getAsBoolean()) {
+                        pool.restrict(scope);
                         audit.success(scope, action, "/v1/orgs/" + org, Map.of());
                         mails.toOwners(scope, subject, text);
                     }

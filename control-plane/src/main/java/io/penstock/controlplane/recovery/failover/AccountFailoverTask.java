@@ -95,6 +95,11 @@ class AccountFailoverTask implements DueHandler {
     private record Run(String org, AccountJob job, AccountSurveys.Survey survey, Duration unchanged) {}
 
     @Override
+    public boolean removesData() {
+        return true;
+    }
+
+    @Override
     public String kind() {
         return KIND;
     }

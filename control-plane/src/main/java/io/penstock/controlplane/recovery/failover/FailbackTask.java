@@ -114,6 +114,11 @@ public class FailbackTask implements DueHandler {
     }
 
     @Override
+    public boolean removesData() {
+        return true;
+    }
+
+    @Override
     public String kind() {
         return TASK;
     }

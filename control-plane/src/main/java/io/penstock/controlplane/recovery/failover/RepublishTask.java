@@ -102,6 +102,11 @@ public class RepublishTask implements DueHandler {
     }
 
     @Override
+    public boolean removesData() {
+        return true;
+    }
+
+    @Override
     public String kind() {
         return TASK;
     }

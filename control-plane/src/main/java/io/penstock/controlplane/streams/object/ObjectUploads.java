@@ -252,6 +252,11 @@ class ObjectUploads implements DueHandler {
     }
 
     @Override
+    public boolean removesData() {
+        return true;
+    }
+
+    @Override
     public String kind() {
         return KIND;
     }

@@ -69,6 +69,16 @@ final class ScheduleForm {
         if (Boolean.TRUE.equals(form.rollup())) {
             headers.put(ROLLUP, "sub");
         }
+        Timing timing = Timing.parse(headers.get(PATTERN), false);
+        if (timing != null && timing.repeats() && stream.info().maxAgeNanos() > 0) {
+            if (!stream.info().config().path("allow_msg_ttl").asBoolean()) {
+                throw invalid(
+                        "pattern",
+                        "max_age",
+                        "the stream's max_age would end a repeating schedule; set allow_msg_ttl on the stream, and the schedule stays");
+            }
+            headers.put("Nats-TTL", "never");
+        }
         if (form.headers() != null) {
             form.headers().forEach((name, value) -> headers.put(ownHeader(name), ownValue(value)));
         }
@@ -87,6 +97,10 @@ final class ScheduleForm {
         Timing timing = Timing.parse(draft.headers().get(PATTERN), zone != null);
         if (timing == null || timing.after(GoTime.nanos(now), ZoneOffset.UTC) == Timing.NEVER) {
             throw PublishChecks.refusal("the pattern is invalid, never fires, or takes no time zone");
+        }
+        long maxAge = stream.info().maxAgeNanos();
+        if (maxAge > 0 && timing instanceof Timing.Once(long due) && due - GoTime.nanos(now) >= maxAge) {
+            throw PublishChecks.refusal("the stream's max_age would remove this schedule before it is due");
         }
         String source = draft.headers().get(SOURCE);
         if (source != null

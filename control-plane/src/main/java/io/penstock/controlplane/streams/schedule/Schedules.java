@@ -103,7 +103,7 @@ class Schedules {
                 nextAt(stream, subject, ack.path("seq").asText()));
     }
 
-    /** Leaves a schedule that was stored on the subject meanwhile. */
+    /** Leaves a schedule that was stored on the subject meanwhile. It asks once, because a repeat could not tell a firing from itself. */
     void cancel(StreamAccess.Found stream, Messages.Message schedule) {
         ObjectNode purge =
                 NODES.objectNode().put("filter", schedule.subject()).put("seq", Long.parseLong(schedule.seq()) + 1);
@@ -112,7 +112,14 @@ class Schedules {
                 "schedule.cancelled",
                 path(stream, schedule.subject()),
                 Map.of("seq", schedule.seq()),
-                () -> jetStream.ensure(stream.account(), "STREAM.PURGE." + stream.name(), purge));
+                () -> requirePurged(jetStream.call(stream.account(), "STREAM.PURGE." + stream.name(), purge)));
+    }
+
+    private static JsonNode requirePurged(JsonNode answer) {
+        if (answer.path("purged").asLong() == 0) {
+            throw ProblemException.conflict("The schedule has just fired, or was cancelled or replaced.");
+        }
+        return answer;
     }
 
     static String path(StreamAccess.Found stream, String subject) {

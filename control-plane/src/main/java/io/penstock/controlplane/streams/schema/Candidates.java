@@ -1,6 +1,5 @@
 package io.penstock.controlplane.streams.schema;
 
-import java.util.function.Function;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryReference;
@@ -17,6 +16,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Parses a submitted schema and compares it with registered versions. The caller has a turn of {@link SchemaWork}. */
@@ -86,7 +86,8 @@ class Candidates {
                 work.compute(context, () -> SchemaParser.parseImported(type, source, byId, basis.imports()));
         Function<ParsedSchema, Candidate> lookUp = read -> {
             SchemaTexts.Text text = new SchemaTexts.Text(read.definition(), read.text(), byVersion);
-            return new Candidate(account, name, basis, text, tenancy.runAs(caller.orgId(), _ -> texts.idsOf(account, text)));
+            return new Candidate(
+                    account, name, basis, text, tenancy.runAs(caller.orgId(), _ -> texts.idsOf(account, text)));
         };
         Candidate lenient = lookUp.apply(parsed);
         // Only a new schema must pass the stricter rules. Serializers must still find an imported one. A JSON schema

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.StaffHolds;
 import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Entitlement;
 import io.penstock.controlplane.tenants.plan.Limit;
@@ -19,7 +20,10 @@ import java.util.Objects;
 /** Keeps accounts within their organisation's pool and standing. Every method runs in its caller's transaction. */
 @ApplicationScoped
 public class AccountPool implements PooledAccounts {
+    private static final String LEGAL_HOLD_TAG = "penstock.legal_hold";
+
     private final Pool pool;
+    private final StaffHolds staffHolds;
     private final AccountRepository accounts;
     private final AccountViews views;
     private final SyncQueue queue;
@@ -30,6 +34,7 @@ public class AccountPool implements PooledAccounts {
 
     AccountPool(
             Pool pool,
+            StaffHolds staffHolds,
             AccountRepository accounts,
             AccountViews views,
             SyncQueue queue,
@@ -38,6 +43,7 @@ public class AccountPool implements PooledAccounts {
             ObjectMapper json,
             Clock clock) {
         this.pool = pool;
+        this.staffHolds = staffHolds;
         this.accounts = accounts;
         this.views = views;
         this.queue = queue;
@@ -168,12 +174,16 @@ public class AccountPool implements PooledAccounts {
     /** These are stored with the account, because account-service takes only one content for each generation. */
     @Override
     public void restrict(Scope scope, Entitlement entitlement) {
+        String tags = entitlement.tags();
+        if (staffHolds.isHeld(scope.orgId())) {
+            tags = tags.isEmpty() ? LEGAL_HOLD_TAG : tags + "," + LEGAL_HOLD_TAG;
+        }
         for (AccountEntity row : accounts.list("orgId = ?1 and state <> 'deleting' order by id", scope.orgId())) {
             String restriction = entitlement.restrictionOf(row.projectId);
             boolean same = Objects.equals(restriction, row.restriction);
             RateLimits rates = entitlement.ratesOf(row.projectId);
             if (!same
-                    || !entitlement.tags().equals(row.planTags)
+                    || !tags.equals(row.planTags)
                     || row.pooled != entitlement.boundsJetStream()
                     || !rates.equals(row.planRateLimits)) {
                 long generation = queue.touch(scope.orgId(), row.id);
@@ -184,7 +194,7 @@ public class AccountPool implements PooledAccounts {
                         same ? row.restrictionGeneration : generation,
                         entitlement.boundsJetStream(),
                         rates,
-                        entitlement.tags(),
+                        tags,
                         row.id);
             }
         }

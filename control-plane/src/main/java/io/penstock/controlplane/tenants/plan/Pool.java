@@ -48,6 +48,12 @@ public class Pool {
                 entitlement.limitsNothing() ? PoolUse.NONE : new PoolUse(accounts.of(scope), pooledCounts(scope)));
     }
 
+    /** Brings a hold of staff, or its end, into the claims of the organisation's accounts. */
+    public void restrict(Scope scope) {
+        lock(scope.orgId());
+        accounts.restrict(scope, entitlements.of(scope.orgId()));
+    }
+
     public long connectorsOf(Scope scope, String accountId) {
         return sql.one(
                 "select count(*) from connector where org_id = ?1 and account_id = ?2",

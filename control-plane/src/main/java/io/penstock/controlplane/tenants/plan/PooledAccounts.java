@@ -15,7 +15,7 @@ public interface PooledAccounts {
     /** All accounts that are not purged, in order of ids. */
     List<Entry> of(Scope scope);
 
-    /** Gives each account the restriction and the rates that the entitlement asks for, and queues those that changed for the broker. */
+    /** Gives each account the restriction and the rates that the entitlement asks for, and the hold of staff. Queues those that changed for the broker. */
     void restrict(Scope scope, Entitlement entitlement);
 
     /** Whether the broker has yet to confirm a changed restriction. */

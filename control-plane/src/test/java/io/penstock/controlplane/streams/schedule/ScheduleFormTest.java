@@ -3,6 +3,7 @@ package io.penstock.controlplane.streams.schedule;
 import static io.penstock.controlplane.testing.Refusals.refusal;
 import static io.penstock.controlplane.testing.SampleOf.json;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.StreamInfo;
@@ -15,6 +16,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ScheduleFormTest {
     private static final StreamAccess.Found STREAM = stream("allow_msg_ttl:true");
+
+    @Test
+    void aRepeatingScheduleOutlastsMaxAgeOrIsRefused() {
+        var daily = form("ttl:''", null);
+        assertThat(ScheduleForm.draft(stream("allow_msg_ttl:true,max_age:1000000000"), daily)
+                        .headers())
+                .containsEntry("Nats-TTL", "never");
+        assertThatThrownBy(() -> ScheduleForm.draft(stream("max_age:1000000000"), daily))
+                .hasMessageContaining("set allow_msg_ttl");
+    }
 
     @Test
     void everyFieldBecomesItsHeaderAndIsReadBack() {

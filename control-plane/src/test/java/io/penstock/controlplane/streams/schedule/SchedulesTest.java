@@ -84,6 +84,13 @@ class SchedulesTest extends TenantWithBroker {
     }
 
     @Test
+    void cancellingAScheduleThatFiresMeanwhileFails() {
+        answers.on("STREAM.PURGE.S", "{\"success\":true,\"purged\":0}");
+
+        assertThat(refused(delete(SCHEDULES + "/s.a"))).isEqualTo("state_conflict");
+    }
+
+    @Test
     void cancellingPurgesNothingThatCameAfterTheSchedule() {
         ok(delete(SCHEDULES + "/s.a"));
 

@@ -8,11 +8,13 @@ import java.util.regex.Pattern;
  * What the operator forbids an account, from the claim tag {@code penstock-restriction:<level>:<reason>}.
  *
  * @param reason a code for clients, such as {@code payment_overdue}
+ * @param keepsData whether nothing may expire, from the tag {@value #LEGAL_HOLD}
  */
-public record Restriction(Level level, String reason) {
+public record Restriction(Level level, String reason, boolean keepsData) {
     public static final Restriction NONE = new Restriction(Level.NONE, "");
 
     private static final String TAG = "penstock-restriction";
+    private static final String LEGAL_HOLD = "penstock.legal_hold";
     private static final Pattern REASON = Pattern.compile("[a-z0-9_]{1,64}");
 
     /** Each level includes those before it. */
@@ -31,6 +33,10 @@ public record Restriction(Level level, String reason) {
         }
     }
 
+    public Restriction(Level level, String reason) {
+        this(level, reason, false);
+    }
+
     /** The strongest restriction in the tags. A level that this release does not know stops everything. */
     public static Restriction of(Collection<String> tags) {
         Restriction strongest = NONE;
@@ -46,7 +52,7 @@ public record Restriction(Level level, String reason) {
                 strongest = new Restriction(level, REASON.matcher(reason).matches() ? reason : "other");
             }
         }
-        return strongest;
+        return tags.contains(LEGAL_HOLD) ? new Restriction(strongest.level, strongest.reason, true) : strongest;
     }
 
     private static Level level(String word) {

@@ -32,7 +32,8 @@ public final class ScheduleCheck {
             if (job == null || !message.header("Nats-Schedule").isEmpty()) {
                 violations.add("I21", "a worker got what is no firing: " + message);
             } else if (trueTime && run.time().isBefore(job.due())) {
-                violations.add("I21", "%s ran at %s, and was due at %s".formatted(message.value(), run.time(), job.due()));
+                violations.add(
+                        "I21", "%s ran at %s, and was due at %s".formatted(message.value(), run.time(), job.due()));
             }
         }
         // A redelivery has the same sequence.

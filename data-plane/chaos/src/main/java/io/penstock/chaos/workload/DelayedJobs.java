@@ -54,7 +54,8 @@ public final class DelayedJobs {
         try (Client client = cluster.connect("app")) {
             Api.require(client.nats(), "STREAM.CREATE." + STREAM, """
                     {"name":"%s","subjects":["delayed.>"],"retention":"workqueue","allow_msg_schedules":true,\
-                    "num_replicas":%d,"duplicate_window":%d}""".formatted(STREAM, cluster.nodes().size(), Workload.DUPLICATE_WINDOW.toNanos()));
+                    "num_replicas":%d,"duplicate_window":%d}""".formatted(
+                            STREAM, cluster.nodes().size(), Workload.DUPLICATE_WINDOW.toNanos()));
             Api.require(client.nats(), "CONSUMER.CREATE." + STREAM + ".worker", """
                     {"stream_name":"%s","config":{"durable_name":"worker","ack_policy":"explicit","ack_wait":5000000000}}""".formatted(STREAM));
         }

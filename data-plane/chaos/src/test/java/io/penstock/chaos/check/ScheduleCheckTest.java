@@ -34,9 +34,15 @@ class ScheduleCheckTest {
     void findsAJobThatIsLostDoubledEarlyOrCancelled() {
         assertThat(check(Outcome.SCHEDULED)).singleElement().asString().contains("fired 0 times");
         assertThat(check(Outcome.UNKNOWN, run(2, 100), run(3, 100))).hasSize(1);
-        assertThat(check(Outcome.SCHEDULED, run(2, 99))).singleElement().asString().contains("was due");
+        assertThat(check(Outcome.SCHEDULED, run(2, 99)))
+                .singleElement()
+                .asString()
+                .contains("was due");
         assertThat(check(Outcome.CANCELLED, run(2, 100))).hasSize(1);
         Run schedule = new Run(new Entry(1, "at", "NATS/1.0\r\nNats-Schedule: @daily\r\n\r\n", "job"), DUE);
-        assertThat(check(Outcome.SCHEDULED, schedule)).singleElement().asString().contains("no firing");
+        assertThat(check(Outcome.SCHEDULED, schedule))
+                .singleElement()
+                .asString()
+                .contains("no firing");
     }
 }

@@ -185,6 +185,11 @@ public final class AccountContext {
         return restriction.stopsAll();
     }
 
+    /** Whether the account is under a legal hold, so that the passing of time removes nothing. */
+    public boolean keepsData() {
+        return restriction.keepsData();
+    }
+
     public String name() {
         return shared.name();
     }

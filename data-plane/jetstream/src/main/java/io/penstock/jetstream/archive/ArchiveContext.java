@@ -11,6 +11,7 @@ import java.util.function.ToLongFunction;
  * What the archivers of one group's streams share.
  *
  * @param mayUpload whether the stream's account has room for more in the archive
+ * @param maySweep whether the stream's released objects may be deleted
  * @param grace how long the stream's released objects stay, in nanoseconds
  */
 record ArchiveContext(
@@ -19,6 +20,7 @@ record ArchiveContext(
         ArchiveJobs jobs,
         Probe probe,
         Predicate<StreamMachine> mayUpload,
+        Predicate<StreamMachine> maySweep,
         ToLongFunction<StreamMachine> grace) {
     static final long SECOND = 1_000_000_000L;
 

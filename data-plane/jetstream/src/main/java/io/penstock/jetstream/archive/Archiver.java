@@ -1,5 +1,6 @@
 package io.penstock.jetstream.archive;
 
+import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Accounts;
 import io.penstock.jetstream.group.ArchiveQuestion;
 import io.penstock.jetstream.group.CheckpointParts;
@@ -34,6 +35,7 @@ public final class Archiver implements LeaderTask {
     private final PeerRequests peers;
     private final CheckpointParts checkpoints;
     private final ArchiveJobs jobs;
+    private final Accounts accounts;
     private final Predicate<String> archiveFull;
     private final Map<Long, StreamArchiver> streams = new LinkedHashMap<>();
     private final Map<String, Integer> tombstones = new HashMap<>();
@@ -64,6 +66,7 @@ public final class Archiver implements LeaderTask {
         this.peers = peers;
         this.checkpoints = checkpoints;
         this.jobs = jobs;
+        this.accounts = accounts;
         this.archiveFull = archiveFull;
         this.access = new ReplicaAccess(group, peers, jobs.watch, transfer);
         if (group.options().archive() != null) {
@@ -81,8 +84,8 @@ public final class Archiver implements LeaderTask {
         leading = true;
         updateAccess();
         if (group.options().archive() != null) {
-            context =
-                    new ArchiveContext(group, checkpoints, jobs, new Probe(group, peers), this::mayUpload, this::grace);
+            context = new ArchiveContext(
+                    group, checkpoints, jobs, new Probe(group, peers), this::mayUpload, this::maySweep, this::grace);
             Slices.forEach(group.loop(), List.copyOf(group.streams().all()).iterator(), this::configured, () -> {});
         }
     }
@@ -164,6 +167,11 @@ public final class Archiver implements LeaderTask {
     private boolean mayUpload(StreamMachine stream) {
         return (stream.archive().exists() || tombstones.getOrDefault(stream.account(), 0) < MAX_TOMBSTONES)
                 && (stream.phase() == Phase.IMPORTING || !archiveFull.test(stream.account()));
+    }
+
+    private boolean maySweep(StreamMachine stream) {
+        JetStreamLimits limits = accounts.get(stream.account()).access().limits();
+        return group.mayExpire() && (limits == null || !limits.restriction().keepsData());
     }
 
     private long grace(StreamMachine stream) {

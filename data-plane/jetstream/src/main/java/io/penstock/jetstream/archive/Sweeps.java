@@ -90,7 +90,7 @@ final class Sweeps {
         if (plan == null
                 || busy
                 || held
-                || context.group().loopContext().clock().expiryPaused()
+                || !context.maySweep().test(stream)
                 || backoff.waiting()
                 || context.steady() - plan.due() < 0
                 || stream.checkpointIndex() < plan.logIndex()) {

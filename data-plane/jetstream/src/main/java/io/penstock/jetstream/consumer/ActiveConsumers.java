@@ -104,6 +104,13 @@ final class ActiveConsumers {
         }
     }
 
+    /** @param subject null when the message is not held */
+    void unscheduling(long sequence, String subject) {
+        if (subject != null) {
+            matching(subject, leader -> leader.unscheduling(sequence));
+        }
+    }
+
     private void matching(String subject, Consumer<ConsumerLeader> action) {
         long event = ++events;
         byFilter.anyMatching(subject, entry -> {

@@ -282,6 +282,10 @@ public final class ConsumerLeader {
         }
     }
 
+    void unscheduling(long sequence) {
+        delivery.undelivered().unscheduling(live(), sequence);
+    }
+
     void purged() {
         delivery.undelivered().forget();
         acks.purged();

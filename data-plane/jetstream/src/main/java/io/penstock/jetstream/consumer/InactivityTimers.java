@@ -226,6 +226,9 @@ final class InactivityTimers {
             // Its dead letters and redriven messages would go with it.
             left = Math.max(config.inactiveThreshold(), WORK_CHECK_NANOS);
         }
+        if (left <= 0 && context.account().keepsData()) {
+            left = Math.max(config.inactiveThreshold(), WORK_CHECK_NANOS);
+        }
         if (left <= 0 && CopyConsumers.isOnlyRecord(context, context.machine().consumer(countdown.name))) {
             absentCopies.add(countdown.name);
             left = COPY_CHECK_NANOS;

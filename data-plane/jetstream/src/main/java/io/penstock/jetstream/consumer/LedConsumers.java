@@ -361,6 +361,11 @@ public final class LedConsumers implements StreamEvents {
     }
 
     @Override
+    public void unscheduling(long sequence) {
+        active.unscheduling(sequence, context.store().subjectOf(sequence));
+    }
+
+    @Override
     public void expiring(long sequence, String subject) {
         losses.expiring(sequence, subject);
     }

@@ -1,8 +1,8 @@
 package io.penstock.jetstream.group;
 
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.OnLoop;

@@ -47,6 +47,10 @@ public final class Scheduler implements StreamFeature {
 
     private GroupLoop.Timer timer;
     private long timerDue = Timing.NEVER;
+
+    /** When it last began to fire after a rest; {@link Timing#NEVER} while a limit refuses the firings. */
+    private long resumedAt;
+
     private long failed;
     private ApiError error;
 
@@ -61,12 +65,14 @@ public final class Scheduler implements StreamFeature {
 
     @Override
     public void start() {
+        resumedAt = loop.now();
         reconfigured();
     }
 
     @Override
     public void reconfigured() {
         StreamConfig config = stream.machine().config();
+        resumedAt = running || resumedAt == Timing.NEVER ? resumedAt : loop.now();
         running = !config.sealed()
                 && !MetadataFlag.SUSPENDED.isSet(config)
                 && !stream.account().role(config).yields();
@@ -89,6 +95,14 @@ public final class Scheduler implements StreamFeature {
     @Override
     public void stored(long sequence, String subject) {
         arm();
+    }
+
+    /** After an outage, a schedule that is overdue fires before its age removes it. A full account needs expiry first. */
+    @Override
+    public boolean precedesExpiry(long time) {
+        return running
+                && resumedAt != Timing.NEVER
+                && index.nextDue(0) <= Math.min(loop.now(), Math.max(time, resumedAt));
     }
 
     private void cancel() {
@@ -175,10 +189,12 @@ public final class Scheduler implements StreamFeature {
                     public void applied(ApplyResult result) {
                         if (result instanceof ScheduleRecord.Result(List<PublishResult> fired)) {
                             fired.forEach(Scheduler.this::count);
+                            resumedAt = Math.min(resumedAt, loop.now());
                             pace.sent(record.length, loop.steady());
                             goOn(0);
                         } else {
                             error = result instanceof ApplyResult.Refused refused ? refused.error() : error;
+                            resumedAt = Timing.NEVER;
                             goOn(RETRY_NANOS);
                         }
                     }

@@ -28,6 +28,8 @@ final class BatchChecks {
     private final Map<String, Integer> bySubject = new HashMap<>();
     private long messages;
     private long bytes;
+    private long schedules;
+    private long scheduleBytes;
 
     BatchChecks(StreamMessages stream, DedupeWindow dedupe, long now) {
         this.stream = stream;
@@ -62,6 +64,12 @@ final class BatchChecks {
         if (refused == null) {
             refused = PublishChecks.schedule(stream, headers, subject, now);
         }
+        if (refused == null && !bySubject.containsKey(headers.scheduler)) {
+            refused = ScheduleChecks.cancellation(stream, headers);
+        }
+        if (refused == null) {
+            refused = ScheduleChecks.subject(stream, headers, subject);
+        }
         if (refused == null) {
             refused = rewrite.get();
         }
@@ -72,9 +80,15 @@ final class BatchChecks {
             return refused;
         }
         messages++;
-        bytes += stream.store().sizeOf(subject.length(), message.headersLength, message.payloadLength);
+        long size = stream.store().sizeOf(subject.length(), message.headersLength, message.payloadLength);
+        bytes += size;
         bySubject.merge(subject, 1, Integer::sum);
-        return limits(headers, subject);
+        refused = ScheduleChecks.room(stream, headers, subject, size, schedules, scheduleBytes);
+        if (headers.schedule) {
+            schedules++;
+            scheduleBytes += size;
+        }
+        return refused == null ? limits(headers, subject) : refused;
     }
 
     private ApiError self(PublishHeaders headers, int headerBytes, int bodyBytes) {

@@ -26,6 +26,9 @@ final class MessageIntake {
     private final MessageBytes message = new MessageBytes();
     private final CounterUpdates counters;
 
+    /** Whether the stream copied or made the message itself. */
+    private boolean derived;
+
     MessageIntake(StreamMessages stream, DedupeWindow dedupe, Retention retention) {
         this.stream = stream;
         this.store = stream.store();
@@ -85,7 +88,7 @@ final class MessageIntake {
             return;
         }
         if (refused == null) {
-            refused = PublishChecks.afterDedupe(stream, headers);
+            refused = PublishChecks.afterDedupe(stream, headers, subject);
         }
         if (refused != null) {
             result.refuse(refused);
@@ -108,6 +111,7 @@ final class MessageIntake {
         String subject = transformed(givenSubject, sequence);
         result.subject = subject;
         headers.parse(bytes.array, bytes.headersOffset, bytes.headersLength);
+        derived = true;
         result.refuse(PublishChecks.sealedOrTooLarge(stream.config(), bytes.headersLength, bytes.payloadLength));
         if (result.error != null || (mirrored == 0 && isDuplicate(now, result))) {
             return;
@@ -132,20 +136,20 @@ final class MessageIntake {
         result.subject = subject;
         int headersLength = payloadOffset - headersOffset;
         int payloadLength = record.length - payloadOffset;
-        headers.parse(record, headersOffset, headersLength);
+        readHeaders(record, headersOffset, headersLength, false);
         ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength, now);
         result.duplicate = refused == null
                 && headers.messageId != null
                 && dedupe.holds(headers.messageId, now, stream.config().duplicateWindow());
         if (refused == null && !result.duplicate) {
-            refused = PublishChecks.afterDedupe(stream, headers);
+            refused = PublishChecks.afterDedupe(stream, headers, subject);
         }
         if (refused == null && !result.duplicate) {
             refused = PublishChecks.limits(
                     stream, headers, subject, store.sizeOf(subject.length(), headersLength, payloadLength));
         }
         result.refuse(refused);
-        result.stored = stream.config().retention() != RetentionPolicy.INTEREST || retention.hasInterest(subject);
+        result.stored = isWanted(subject, payloadLength);
         return result;
     }
 
@@ -254,6 +258,7 @@ final class MessageIntake {
     }
 
     private void readHeaders(byte[] bytes, int offset, int length, boolean legacy) {
+        derived = false;
         if (legacy) {
             LegacyHeaders.parse(bytes, offset, length, headers);
         } else {
@@ -286,7 +291,7 @@ final class MessageIntake {
 
     private void store(long sequence, long now, String subject, PublishResult result) {
         long time = stream.timeOfNext(now);
-        if (stream.config().retention() == RetentionPolicy.INTEREST && !retention.hasInterest(subject)) {
+        if (!isWanted(subject, message.payloadLength)) {
             store.skip(sequence, now);
             accepted(sequence, now, result);
             followSchedules(0, now, subject);
@@ -315,14 +320,40 @@ final class MessageIntake {
         retention.stored(subject);
     }
 
+    /** Whether a message is held. An empty cancellation is none, where a worker would take it for a job. */
+    private boolean isWanted(String subject, int payloadLength) {
+        RetentionPolicy policy = stream.config().retention();
+        if (policy == RetentionPolicy.LIMITS || (stream.keepsSchedules() && headers.schedule)) {
+            return true;
+        }
+        if (stream.keepsSchedules() && !derived && payloadLength == 0 && Schedule.ends(headers)) {
+            return false;
+        }
+        return policy != RetentionPolicy.INTEREST || retention.hasInterest(subject);
+    }
+
     /** A mirror follows its origin's schedules too, so that they go on when it is promoted. */
     private void followSchedules(long sequence, long time, String subject) {
         ScheduleIndex index = stream.features().schedules();
         boolean follows = stream.config().allowMsgSchedules() || stream.config().mirror() != null;
         if (!index.isEmpty() || (headers.schedule && follows)) {
+            unschedule(subject);
+            if (Schedule.ends(headers)) {
+                unschedule(headers.scheduler);
+            }
             long scheduler = headers.scheduler == null ? 0 : stream.lastOn(headers.scheduler);
             index.follow(headers, sequence, time, stream.lastOn(subject), scheduler);
             stream.touched();
+        }
+    }
+
+    /** The message of a schedule that ends goes with it, or a consumer would take it for the job. */
+    private void unschedule(String subject) {
+        long sequence = stream.scheduleOn(subject);
+        if (sequence > 0 && stream.keepsSchedules()) {
+            stream.remove(sequence, subject, false);
+        } else {
+            stream.unscheduling(sequence);
         }
     }
 

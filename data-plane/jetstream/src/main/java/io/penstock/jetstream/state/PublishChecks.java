@@ -147,14 +147,16 @@ final class PublishChecks {
     }
 
     /** What stands against the message once it is known not to be a duplicate, or null. */
-    static ApiError afterDedupe(StreamMessages stream, PublishHeaders headers) {
+    static ApiError afterDedupe(StreamMessages stream, PublishHeaders headers, String subject) {
         if (headers.expectedLastMessageId != null && !headers.expectedLastMessageId.equals(stream.lastMessageId())) {
             return JsError.STREAM_WRONG_LAST_MSG_ID.of(stream.lastMessageId());
         }
         ApiError refused = headers.rollup == null ? null : rollup(stream, headers);
-        return refused == null && headers.ttlNanos == PublishHeaders.TTL_INVALID
-                ? JsError.MESSAGE_TTL_INVALID.of()
-                : refused;
+        if (refused == null && headers.ttlNanos == PublishHeaders.TTL_INVALID) {
+            return JsError.MESSAGE_TTL_INVALID.of();
+        }
+        refused = refused == null ? ScheduleChecks.cancellation(stream, headers) : refused;
+        return refused == null ? ScheduleChecks.subject(stream, headers, subject) : refused;
     }
 
     /** Whether the stream takes messages that replace others; null when it does. */
@@ -174,11 +176,11 @@ final class PublishChecks {
         return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\t", "\\t") + '"';
     }
 
-    /** Whether the limits of a stream that discards the new leave no room, or null. */
+    /** Whether the limits leave no room in a stream that discards the new or keeps schedules, or null. */
     static ApiError limits(StreamMessages stream, PublishHeaders headers, String subject, long size) {
         StreamConfig config = stream.config();
         if (config.discard() != DiscardPolicy.NEW) {
-            return null;
+            return ScheduleChecks.room(stream, headers, subject, size, 0, 0);
         }
         StreamStore store = stream.store();
         StreamState state = store.state();

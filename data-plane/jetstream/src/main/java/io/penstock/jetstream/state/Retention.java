@@ -123,7 +123,9 @@ final class Retention {
                 features.holder().discarding(store.state().firstSequence());
                 stream.touched();
             }
-            long first = store.state().firstSequence();
+            // Schedules go last, which only a lowered limit brings about.
+            long other = stream.keepsSchedules() ? features.schedules().oldestOther(store) : 0;
+            long first = other > 0 ? other : store.state().firstSequence();
             stream.events().discarding(first);
             stream.discard(first, null);
             stream.events().discarded();
@@ -176,7 +178,7 @@ final class Retention {
 
     /** A consumer is done with a message. */
     void acknowledged(ConsumerState consumer, long sequence) {
-        if (!retains(consumer)) {
+        if (!retains(consumer) || stream.keeps(sequence)) {
             return;
         }
         switch (stream.config().retention()) {
@@ -196,8 +198,8 @@ final class Retention {
     }
 
     private void removeUnlessNeeded(long sequence) {
-        if (features.holder() != null) {
-            // The holder alone decides what its stream keeps.
+        if (features.holder() != null || stream.keeps(sequence)) {
+            // The holder alone decides what its stream keeps, and a schedule waits for no consumer.
             return;
         }
         searches.finishFor(sequence);
@@ -251,7 +253,9 @@ final class Retention {
                 || features.holder() != null
                 || (policy == RetentionPolicy.WORKQUEUE && consumers.size() == 0)) {
             sweepFrom = 0;
-        } else if (consumers.size() == 0 && !features.unclaimed().exists()) {
+        } else if (consumers.size() == 0
+                && !features.unclaimed().exists()
+                && (!stream.keepsSchedules() || features.schedules().isEmpty())) {
             sweepFrom = 0;
             stream.purge(SubjectFilter.ALL, 0, 0);
         } else {

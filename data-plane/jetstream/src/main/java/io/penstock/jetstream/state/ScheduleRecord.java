@@ -71,6 +71,7 @@ public final class ScheduleRecord {
             }
             if (next == ScheduleIndex.ABSENT
                     || (subject != null && stream.messages().lastOn(subject) != sequence)) {
+                stream.messages().unscheduling(sequence);
                 index.remove(sequence);
                 continue;
             }

@@ -29,6 +29,9 @@ public interface StreamEvents {
     /** One message went. {@code subject} is null when it is not known. */
     default void removed(long sequence, String subject) {}
 
+    /** A message that is still held is about to be a schedule no more. */
+    default void unscheduling(long sequence) {}
+
     /** A limit removed a message under {@code discard: old}; {@link #removed} was called before. */
     default void discarded() {}
 

@@ -152,6 +152,11 @@ public final class StreamMachine implements Checkpointed {
         return intake.preview(now, subject, record, headersOffset, payloadOffset);
     }
 
+    /** The subject under which the stream stores a message that comes on this one. */
+    public String storedSubject(String subject) {
+        return intake.transformed(subject, 0);
+    }
+
     /** Takes all messages of an atomic batch or none; the answer says which, and why. */
     public BatchResult publishBatch(long now, BatchRecord batch) {
         return intake.publishBatch(now, batch);

@@ -80,6 +80,7 @@ final class StreamMessages {
         sources = Source.allOf(next);
         transform = null;
         subjects = null;
+        features.schedules().forgetDerived();
         if (next.subjectTransform() != null) {
             try {
                 String source = next.subjectTransform().src();
@@ -198,6 +199,7 @@ final class StreamMessages {
             known = store.subjectOf(sequence);
         }
         searches.beforeChange(known);
+        unscheduling(sequence);
         if (!store.remove(sequence, erase)) {
             return false;
         }
@@ -211,7 +213,7 @@ final class StreamMessages {
         }
         removals.removed(cause, sequence);
         expiry.removed(sequence);
-        features.schedules().remove(sequence);
+        features.schedules().gone(sequence);
         features.forgetUnclaimedIfGone();
         events.removed(sequence, known);
         return true;
@@ -331,7 +333,30 @@ final class StreamMessages {
         } else if (candidates == null) {
             features.schedules().removeGone(from, to, held);
         } else {
-            Arrays.stream(candidates).filter(held.negate()).forEach(features.schedules()::remove);
+            Arrays.stream(candidates).filter(held.negate()).forEach(features.schedules()::gone);
+        }
+    }
+
+    /** Whether schedules outlast acks, lack of interest and the other messages at a limit. */
+    boolean keepsSchedules() {
+        return safeRules && config.allowMsgSchedules();
+    }
+
+    /** Whether a message stays because it is a schedule. */
+    boolean keeps(long sequence) {
+        return keepsSchedules() && features.schedules().contains(sequence);
+    }
+
+    /** The sequence of the schedule on a literal subject; 0 when there is none. */
+    long scheduleOn(String subject) {
+        long last = features.schedules().isEmpty() ? 0 : lastOn(subject);
+        return features.schedules().contains(last) ? last : 0;
+    }
+
+    /** Call while a message that may be a schedule is still held, before it leaves the index. */
+    void unscheduling(long sequence) {
+        if (!features.schedules().isEmpty() && features.schedules().contains(sequence)) {
+            events.unscheduling(sequence);
         }
     }
 

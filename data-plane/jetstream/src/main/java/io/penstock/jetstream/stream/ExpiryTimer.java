@@ -1,6 +1,7 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.config.Supersession;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.clock.NodeClock;
@@ -14,6 +15,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamStore;
+import java.util.function.LongPredicate;
 
 /** Lets the messages of a stream that is at work here expire when their time has come. Owned by the loop. */
 final class ExpiryTimer {
@@ -25,7 +27,7 @@ final class ExpiryTimer {
     /** How long expiry waits when it would read a damaged message. */
     private static final long DAMAGE_PAUSE = 5_000_000_000L;
 
-    /** How long expiry waits when the time cannot be relied on. */
+    /** How long expiry waits when the time cannot be relied on, or under a legal hold. */
     private static final long CLOCK_PAUSE = 1_000_000_000L;
 
     /** After a step forward, the longest wait for messages with a TTL whose time may be too early. */
@@ -36,13 +38,18 @@ final class ExpiryTimer {
 
     private final ExpiryCheck check;
     private final GroupContext group;
+    private final AccountContext account;
     private final StreamMachine machine;
+    private final LongPredicate preceded;
     private boolean running;
     private boolean purging;
     private GroupLoop.Timer timer;
     private long timerAt = Long.MAX_VALUE;
 
-    ExpiryTimer(GroupContext group, StreamMachine machine) {
+    /** @param preceded whether other work must come before the expiry of a time */
+    ExpiryTimer(GroupContext group, AccountContext account, StreamMachine machine, LongPredicate preceded) {
+        this.account = account;
+        this.preceded = preceded;
         this.group = group;
         this.machine = machine;
         this.check = new ExpiryCheck(machine);
@@ -194,8 +201,10 @@ final class ExpiryTimer {
         NodeClock.Step step = group.loopContext().clock().lastStep();
         if (machine.features().standby().takesCuts()) {
             expired();
-        } else if (!group.mayExpire() || wouldMarkAfterHandover()) {
+        } else if (!group.mayExpire() || account.keepsData() || wouldMarkAfterHandover()) {
             waitForClock();
+        } else if (preceded.test(machine.nextExpiry())) {
+            timer = group.loop().schedule(PAUSE, this::expired);
         } else if (step == null || !expireAfterStep(step, now)) {
             expire(now);
         }

@@ -80,6 +80,10 @@ final class LedFeatures {
         }
     }
 
+    boolean precedesExpiry(long time) {
+        return running && features.stream().anyMatch(feature -> feature.precedesExpiry(time));
+    }
+
     void regionsChanged() {
         if (running) {
             features.forEach(StreamFeature::regionsChanged);

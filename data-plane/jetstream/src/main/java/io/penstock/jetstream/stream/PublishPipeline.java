@@ -14,10 +14,7 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
-import io.penstock.jetstream.state.header.HeaderEdits;
-import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.resend.MoveArrival;
-import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.stream.PublishCommand.Progress;
 import io.penstock.jetstream.stream.PublishCommand.Stage;
 import io.penstock.jetstream.stream.resend.NumberedRequests;
@@ -30,7 +27,6 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.StreamConfig;
-import io.penstock.protocol.schedule.TimeZones;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -237,8 +233,7 @@ final class PublishPipeline {
             arrival.storing(command);
         }
         if (command.headersLength() > 0 && writer.machine().config().allowMsgSchedules()) {
-            maskUnknownZone(command);
-            maskLongPattern(command);
+            ScheduleAdmission.check(command, writer.machine().config(), loop.now());
         }
         if (ownership.moving()) {
             ownership.park(command);
@@ -278,28 +273,6 @@ final class PublishPipeline {
 
     SchemaGate gate() {
         return gate;
-    }
-
-    /**
-     * Replicas may know different time zones, so applying checks only the form of the name. A name that this node does not
-     * know is overwritten with one that fails that check.
-     */
-    private static void maskUnknownZone(PublishCommand command) {
-        String zone = Headers.value(command.record(), command.headersOffset(), command.payloadOffset(), Schedule.ZONE);
-        if (zone != null && TimeZones.find(zone) == null) {
-            HeaderEdits.fillValue(
-                    command.record(), command.headersOffset(), command.payloadOffset(), Schedule.ZONE, '?');
-        }
-    }
-
-    /** Every replica would parse the pattern, so a long one is overwritten with one that fails at once. */
-    private static void maskLongPattern(PublishCommand command) {
-        String pattern =
-                Headers.value(command.record(), command.headersOffset(), command.payloadOffset(), Schedule.PATTERN);
-        if (pattern != null && pattern.length() > Schedule.MAX_PATTERN_BYTES) {
-            HeaderEdits.fillValue(
-                    command.record(), command.headersOffset(), command.payloadOffset(), Schedule.PATTERN, '?');
-        }
     }
 
     /** See {@link StreamLeader#write}. */

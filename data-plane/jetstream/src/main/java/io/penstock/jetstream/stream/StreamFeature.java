@@ -18,6 +18,11 @@ public interface StreamFeature extends StreamEvents {
     /** The stream was deleted. Called after {@link #stop}. */
     default void deleted() {}
 
+    /** Whether it has work that must come before the expiry of this time. */
+    default boolean precedesExpiry(long time) {
+        return false;
+    }
+
     /** The account's streams in other regions have changed. */
     default void regionsChanged() {}
 

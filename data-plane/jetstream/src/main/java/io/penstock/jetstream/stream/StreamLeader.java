@@ -99,7 +99,7 @@ public final class StreamLeader implements StreamEvents {
         var numbered = new NumberedRequests(group, account, machine, consumerGroup.progress(), ownership::moving);
         this.subscriptions =
                 new StreamSubscriptions(account, group, numbered, requests, (StreamHandler) publishes::receive);
-        this.expiry = new ExpiryTimer(group, machine);
+        this.expiry = new ExpiryTimer(group, account, machine, features::precedesExpiry);
         this.cleanup = new DeferredCleanup(group, machine);
         this.consumers = new LedConsumers(
                 consumerGroup, account, machine, () -> ownership.state() != Ownership.State.OWNED, check);
@@ -235,6 +235,11 @@ public final class StreamLeader implements StreamEvents {
         if (serving && ownership.state() == Ownership.State.OWNED) {
             features.start(machine.config());
         }
+    }
+
+    /** Whether records may remove things by their time. */
+    public boolean mayExpire() {
+        return group.mayExpire() && !account.keepsData();
     }
 
     /** The stream's feature of this type, or null. */
@@ -462,6 +467,11 @@ public final class StreamLeader implements StreamEvents {
         changed();
         consumers.removed(sequence, subject);
         features.removed(sequence, subject);
+    }
+
+    @Override
+    public void unscheduling(long sequence) {
+        consumers.unscheduling(sequence);
     }
 
     @Override

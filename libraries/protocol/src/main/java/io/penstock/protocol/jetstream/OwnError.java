@@ -16,7 +16,9 @@ public enum OwnError {
     PROMOTION_ABORTED(19030, 409),
     PROMOTION_PENDING(19031, 503),
     STREAM_DELETED(19040, 409),
-    PUBLISH_UNCONFIRMED(19050, 503);
+    PUBLISH_UNCONFIRMED(19050, 503),
+    SCHEDULE_REFUSED(19060, 400),
+    SCHEDULE_NOT_PENDING(19061, 400);
 
     private final int code;
     private final int httpCode;

@@ -1,12 +1,12 @@
 package io.penstock.protocol.schedule;
 
-import java.time.zone.ZoneOffsetTransition;
-import java.time.ZoneOffset;
-import java.time.LocalDateTime;
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;

@@ -196,7 +196,8 @@ public final class AvroParser {
                 && node.path("logicalType").asText().equals("decimal")) {
             schema.addProp(AvroType.DECIMAL_SCALE, node.path("scale").asInt());
         }
-        if ((kind.equals("int") || kind.equals("long")) && node.path("logicalType").isTextual()) {
+        if ((kind.equals("int") || kind.equals("long"))
+                && node.path("logicalType").isTextual()) {
             schema.addProp(AvroType.UNIT, node.get("logicalType").asText());
         }
         return new Parsed(schema, out.size() == 1 ? out.get("type") : out);

@@ -1,8 +1,7 @@
 package io.penstock.schema.json;
 
-import io.penstock.schema.SchemaException;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
 import io.penstock.schema.format.Findings;
@@ -117,7 +116,6 @@ public final class IgnoredKeywords {
         first = first == null ? schema : first;
         warnings.computeIfAbsent(
                 keyword,
-                _ -> "%s%s at %s is not checked, because %s. %s"
-                        .formatted(keyword, place, path, reading, remedy));
+                _ -> "%s%s at %s is not checked, because %s. %s".formatted(keyword, place, path, reading, remedy));
     }
 }

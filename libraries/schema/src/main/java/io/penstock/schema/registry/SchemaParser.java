@@ -56,7 +56,9 @@ public final class SchemaParser {
 
     /** Whether {@link #parse} may refuse or read otherwise a text that {@link #parseImported} accepts. */
     public static boolean hasStricterRules(SchemaType type, String text) {
-        return type == SchemaType.AVRO || LOST_LETTER.matcher(text).find() || !warnings(type, text).isEmpty();
+        return type == SchemaType.AVRO
+                || LOST_LETTER.matcher(text).find()
+                || !warnings(type, text).isEmpty();
     }
 
     /** As {@link #parse}, but accepts what other registries hold: lost letters, ignored keywords, any Avro name, unfit defaults. */

@@ -78,7 +78,7 @@ public final class Delivery {
         this.streamToken = Subjects.fromUtf8(context.streamName(live()));
         this.subjectNames = streamToken + "." + Subjects.fromUtf8(live().name());
         this.cursor = new MessageCursor(context, progress, wake);
-        this.undelivered = new PendingCount(context.store());
+        this.undelivered = new PendingCount(context.machine());
         this.egress = new EgressPace(context.account());
         this.outlet = new Outlet(context.account(), progress, wake);
     }
@@ -198,6 +198,11 @@ public final class Delivery {
         MessageView message = undelivered.advance(live(), allowance) ? cursor.load(sequence) : null;
         if (message == null) {
             return false;
+        }
+        if (again == null && undelivered.passesOver(live(), message)) {
+            allowance.delivered(message.payload().remaining());
+            progress.skipTo(sequence);
+            return true;
         }
         if (again == null && order != null && order.isTaken(message.subject())) {
             return passOver(message, allowance);
@@ -426,7 +431,9 @@ public final class Delivery {
                 if (next == 0) {
                     break;
                 }
-                found.add(next);
+                if (!undelivered.hides(live(), next)) {
+                    found.add(next);
+                }
                 if (next == last) {
                     return ack.hasTime(store.timestampOf(last)) ? found : List.of();
                 }

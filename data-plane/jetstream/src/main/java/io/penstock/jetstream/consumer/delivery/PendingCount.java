@@ -1,12 +1,15 @@
 package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.MessageView;
 import io.penstock.storage.StreamStore;
 
 /**
- * How many messages match a consumer and are not delivered yet. Counted in slices when somebody asks, and kept up to date
+ * How many messages match a consumer and are not delivered yet, without its {@link HiddenSchedules}.
+ * Counted in slices when somebody asks, and kept up to date
  * until something happens after which it has to be counted again. Nothing is delivered while a count is under way. Owned
  * by the loop.
  */
@@ -15,6 +18,7 @@ public final class PendingCount {
     private static final long COMPLETE = Long.MAX_VALUE;
 
     private final StreamStore store;
+    private final HiddenSchedules hidden;
     private long count;
 
     /** {@link #count} covers the messages up to this sequence. */
@@ -23,8 +27,9 @@ public final class PendingCount {
     /** Whether the subject index alone could not tell the count. */
     private boolean scanning;
 
-    PendingCount(StreamStore store) {
-        this.store = store;
+    PendingCount(StreamMachine stream) {
+        this.store = stream.store();
+        this.hidden = new HiddenSchedules(stream);
     }
 
     /** Whether a removal of this message changes the count so far. */
@@ -35,6 +40,7 @@ public final class PendingCount {
     /** It has to be counted again. */
     public void forget() {
         countedTo = NOT_BEGUN;
+        hidden.forget();
     }
 
     /** A message that matches was stored. */
@@ -42,6 +48,26 @@ public final class PendingCount {
         if (covers(sequence) && sequence >= consumer.nextSequence()) {
             count++;
         }
+        hidden.changed(consumer, sequence, 1);
+    }
+
+    /** A message that is still held is about to be a schedule no more. */
+    public void unscheduling(ConsumerState consumer, long sequence) {
+        hidden.changed(consumer, sequence, -1);
+    }
+
+    /** Whether the consumer's next message is a schedule to pass over, which then counts no more. */
+    boolean passesOver(ConsumerState consumer, MessageView message) {
+        boolean passes = hidden.passesOver(consumer, message);
+        if (passes) {
+            delivered();
+        }
+        return passes;
+    }
+
+    /** Whether a message that matches is a schedule that the consumer never gets. */
+    boolean hides(ConsumerState consumer, long sequence) {
+        return hidden.hides(consumer, sequence);
     }
 
     /** A message that was not delivered is gone; {@code subject} is null when nobody knows it. */
@@ -78,7 +104,7 @@ public final class PendingCount {
                 countSlice(consumer.filter(), Math.max(countedTo + 1, consumer.nextSequence()), allowance);
             }
         }
-        return countedTo == COMPLETE;
+        return countedTo == COMPLETE && hidden.advance(consumer, allowance);
     }
 
     private void countSlice(SubjectFilter filter, long from, Allowance allowance) {
@@ -100,14 +126,18 @@ public final class PendingCount {
 
     /** The count, or 0 while it is not complete. */
     long ifKnown() {
-        return countedTo == COMPLETE ? count : 0;
+        return isComplete() ? Math.max(0, count - hidden.count()) : 0;
+    }
+
+    private boolean isComplete() {
+        return countedTo == COMPLETE && hidden.isComplete();
     }
 
     /** The count, which is completed now if need be. */
     public long of(ConsumerState consumer) {
-        if (countedTo != COMPLETE) {
+        if (!isComplete()) {
             advance(consumer, new Allowance(Long.MAX_VALUE));
         }
-        return count;
+        return ifKnown();
     }
 }

@@ -95,7 +95,7 @@ final class CutTaker {
         if (!state.stopped().isEmpty()) {
             round.end(Round.stall(Stall.Reason.ORIGIN_RECREATED, state.stopped()));
         } else if (isTrimDue()) {
-            byte[] trim = CutRecord.trim(stream.id(), stream.group().mayExpire());
+            byte[] trim = CutRecord.trim(stream.id(), stream.mayExpire());
             Waiter next = round.required(() -> take(round, urgency));
             if (machine.isVolatile()) {
                 stream.write(trim, 0, next);
@@ -169,7 +169,7 @@ final class CutTaker {
     }
 
     private boolean isTrimDue() {
-        return CutRecord.isTrimDue(machine, stream.group().mayExpire() ? loop.now() - TRIM_SLACK_NANOS : 0);
+        return CutRecord.isTrimDue(machine, stream.mayExpire() ? loop.now() - TRIM_SLACK_NANOS : 0);
     }
 
     /** Whether to ask for the missing consumers again. */

@@ -35,7 +35,7 @@ final class Expiries {
             reschedule();
             return;
         }
-        if (!queue.stream().group().mayExpire()) {
+        if (!queue.stream().mayExpire()) {
             cancel = queue.later(CLOCK_PAUSE_NANOS, this::reschedule);
             return;
         }

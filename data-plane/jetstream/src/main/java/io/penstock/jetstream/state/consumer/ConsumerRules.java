@@ -26,6 +26,9 @@ public final class ConsumerRules {
     /** Marks the consumer through which a failover mirror reads its origin. */
     public static final String FAILOVER_KEY = "_nats.mirror.failover";
 
+    /** Names the stream whose source made the consumer. */
+    public static final String SOURCE_KEY = "_nats.src.stream";
+
     private static final int MAX_STREAM_NAME = 255;
 
     private ConsumerRules() {}
@@ -50,7 +53,7 @@ public final class ConsumerRules {
     /** The stream whose source made this consumer to take jobs, or null. Any client can write that metadata. */
     public static String sourcedBy(ConsumerConfig consumer) {
         String name = consumer.ackPolicy() == AckPolicy.FLOW_CONTROL
-                ? consumer.metadata().get("_nats.src.stream")
+                ? consumer.metadata().get(SOURCE_KEY)
                 : null;
         return name == null || name.length() > MAX_STREAM_NAME ? null : name;
     }

@@ -26,6 +26,7 @@ public record Schedule(Timing timing, String zone, String target, String source,
     /** Only the leader checks this, because replicas must agree on what is valid. */
     public static final int MAX_PATTERN_BYTES = 1_024;
 
+    public static final String TARGET = "Nats-Schedule-Target";
     public static final String ZONE = "Nats-Schedule-Time-Zone";
     public static final String SCHEDULER = "Nats-Scheduler";
     public static final String NEXT = "Nats-Schedule-Next";
@@ -45,10 +46,15 @@ public record Schedule(Timing timing, String zone, String target, String source,
         return new Schedule(
                 pattern == null ? null : Timing.parse(pattern, zone != null),
                 zone,
-                value(headers, "Nats-Schedule-Target"),
+                value(headers, TARGET),
                 value(headers, "Nats-Schedule-Source"),
                 value(headers, "Nats-Schedule-TTL"),
                 value(headers, "Nats-Schedule-Rollup"));
+    }
+
+    /** Whether a message with these headers ends a schedule, as a cancellation or as its last firing. */
+    public static boolean ends(PublishHeaders headers) {
+        return headers.scheduler != null && PURGE.equals(headers.scheduleNext);
     }
 
     private static String value(byte[] headers, String name) {

@@ -3,9 +3,11 @@ package io.penstock.jetstream.state.schedule;
 import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.LongTable;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.schedule.Timing;
+import io.penstock.storage.StreamStore;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -29,6 +31,17 @@ public final class ScheduleIndex implements OptionalState {
 
     /** The sum of the hashes of all entries. */
     private long checksum;
+
+    // The rest only spares work. Replicas may differ in it, and no checkpoint has it.
+
+    /** Every held message up to this sequence is a schedule. */
+    private long leadingTo;
+
+    /** The sizes of the schedules up to {@link #sizedTo}, by sequence; null until a limit of bytes needs them. */
+    private LongTable sizes;
+
+    private long sizedTo;
+    private long bytes;
 
     /**
      * Follows a message that was accepted. It replaces a schedule on its subject, may be one itself, and may be a firing
@@ -57,13 +70,35 @@ public final class ScheduleIndex implements OptionalState {
     }
 
     public void put(long sequence, long due) {
-        remove(sequence);
+        if (!unlist(sequence) && sequence <= sizedTo) {
+            forgetDerived();
+        }
         bySequence.set(bySequence.add(sequence), 1, due);
         byTime.add(due, sequence);
         checksum += hash(sequence, due);
     }
 
+    /** Ends a schedule whose message may stay. */
     public void remove(long sequence) {
+        if (gone(sequence)) {
+            leadingTo = Math.min(leadingTo, sequence - 1);
+        }
+    }
+
+    /** Follows the removal of a message; answers whether it was a schedule. */
+    public boolean gone(long sequence) {
+        if (!unlist(sequence)) {
+            return false;
+        }
+        int at = sizes == null ? LongTable.NONE : sizes.find(sequence);
+        if (at != LongTable.NONE) {
+            bytes -= sizes.get(at, 1);
+            sizes.remove(at);
+        }
+        return true;
+    }
+
+    private boolean unlist(long sequence) {
         int at = bySequence.find(sequence);
         if (at != LongTable.NONE) {
             long due = bySequence.get(at, 1);
@@ -72,6 +107,39 @@ public final class ScheduleIndex implements OptionalState {
             byTime.remove(byTime.add(due, sequence));
             checksum -= hash(sequence, due);
         }
+        return at != LongTable.NONE;
+    }
+
+    /** The oldest held message that is no schedule, or 0. The schedules before it are passed only once. */
+    public long oldestOther(StreamStore store) {
+        long sequence = store.nextSequence(SubjectFilter.ALL, leadingTo + 1);
+        while (sequence > 0 && contains(sequence)) {
+            leadingTo = sequence;
+            sequence = store.nextSequence(SubjectFilter.ALL, sequence + 1);
+        }
+        return sequence;
+    }
+
+    /** What the schedules' messages count for. The store is asked once for each. */
+    public long bytes(StreamStore store) {
+        if (sizes == null) {
+            sizes = LongTable.ofWidth(2);
+        }
+        for (long sequence = firstFrom(sizedTo + 1); sequence > 0; sequence = firstFrom(sequence + 1)) {
+            long size = store.storedSize(sequence);
+            sizes.set(sizes.add(sequence), 1, size);
+            bytes += size;
+            sizedTo = sequence;
+        }
+        return bytes;
+    }
+
+    /** Drops what was worked out from the store. A stream that changes its role may use sequences again. */
+    public void forgetDerived() {
+        leadingTo = 0;
+        sizes = null;
+        sizedTo = 0;
+        bytes = 0;
     }
 
     /** Removes the schedules of a range, both ends included, whose messages are gone. */
@@ -91,10 +159,21 @@ public final class ScheduleIndex implements OptionalState {
         bySequence = LongTable.ofWidth(2);
         byTime = LongTable.ofPairs();
         checksum = 0;
+        forgetDerived();
     }
 
     private static long hash(long sequence, long due) {
         return (sequence * 0x9E3779B97F4A7C15L + 1) * (due * 2 + 1);
+    }
+
+    public boolean contains(long sequence) {
+        return bySequence.find(sequence) != LongTable.NONE;
+    }
+
+    /** The first schedule from a sequence on, or 0. */
+    public long firstFrom(long sequence) {
+        int at = bySequence.ceiling(sequence);
+        return at == LongTable.NONE ? 0 : bySequence.get(at, 0);
     }
 
     public long dueOf(long sequence) {
@@ -136,7 +215,9 @@ public final class ScheduleIndex implements OptionalState {
 
     @Override
     public long memoryBytes() {
-        return isEmpty() ? 0 : bySequence.memoryBytes() + byTime.memoryBytes();
+        return isEmpty()
+                ? 0
+                : bySequence.memoryBytes() + byTime.memoryBytes() + (sizes == null ? 0 : sizes.memoryBytes());
     }
 
     @Override

@@ -1,0 +1,76 @@
+package io.penstock.jetstream.account;
+
+import static io.penstock.jetstream.Answers.error;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.TestingSimNode;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class LegalHoldTest {
+    private final TestingSimNode node = new TestingSimNode();
+
+    private void claim(String... tags) {
+        node.limits = TestingSimNode.UNLIMITED.withPlan(false, Restriction.of(List.of(tags)));
+        node.hosts.enable("A", node.client, node.limits);
+        node.loop.runAll();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "memory"})
+    void noMessageExpiresUntilTheHoldEnds(String storage) {
+        node.start().create("S", "'storage':'" + storage + "','allow_msg_ttl':true,'max_age':" + 30 * SECOND);
+        node.publish("S", "by age");
+        node.publish("S", "by ttl", "Nats-TTL", "5s");
+        claim("penstock-restriction:stop_all:legal", "penstock.legal_hold");
+        node.loop.advance(60 * SECOND);
+        if (storage.equals("file")) {
+            node.crash();
+            node.loop.advance(60 * SECOND);
+        }
+        assertThat(node.payloads("S")).hasSize(2);
+
+        claim("penstock-restriction:stop_all:legal");
+        node.loop.advance(2 * SECOND);
+        assertThat(node.payloads("S")).isEmpty();
+    }
+
+    @Test
+    void anInactiveConsumerKeepsItsMessages() {
+        node.start().create("S", "'retention':'interest'");
+        assertThat(error(node.createConsumer(
+                        "S", "C", "\"ack_policy\":\"explicit\",\"inactive_threshold\":" + 10 * SECOND)))
+                .isZero();
+        node.publish("S", "kept");
+        claim("penstock.legal_hold");
+        node.loop.advance(60 * SECOND);
+        assertThat(node.payloads("S")).containsExactly("kept");
+
+        claim();
+        node.loop.advance(60 * SECOND);
+        assertThat(node.payloads("S")).isEmpty();
+    }
+
+    @Test
+    void theArchiveOfADeletedStreamStays() {
+        node.withArchive().start().create("S", "'metadata':{'penstock.local_bytes':'10kB'}");
+        for (int i = 0; i < 40; i++) {
+            node.publish("S", "x".repeat(1000));
+        }
+        node.runWithCheckpoints(30);
+        List<String> archived = List.copyOf(node.objects.names());
+        assertThat(archived).isNotEmpty();
+        claim("penstock.legal_hold");
+        node.api("STREAM.DELETE.S", "");
+        node.runWithCheckpoints(200);
+        assertThat(node.objects.names()).containsAll(archived);
+
+        claim();
+        node.runWithCheckpoints(200);
+        assertThat(node.objects.names()).isEmpty();
+    }
+}
