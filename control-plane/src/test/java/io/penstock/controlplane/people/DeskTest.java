@@ -13,6 +13,7 @@ import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingAccountService;
 import io.penstock.controlplane.testing.TestingBilling;
 import io.penstock.controlplane.testing.TestingBroker;
 import io.penstock.controlplane.testing.TestingUserDirectory;
@@ -328,7 +329,8 @@ class DeskTest extends PlanTest {
     }
 
     @Test
-    void aHoldIsInTheClaimsUntilItIsReleased() {
+    void aHoldIsInTheClaimsUntilItIsReleased() throws Exception {
+        TestingAccountService accountService = bean(TestingAccountService.class);
         BooleanSupplier claimed = () -> accountService.account(tenant.account()) != null
                 && accountService.account(tenant.account()).tags().contains("penstock.legal_hold");
         hold();

@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.schema.check.CompiledBundle;
 import io.penstock.schema.registry.Compatibility;
+import io.penstock.schema.registry.SchemaParser;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
@@ -109,8 +111,11 @@ class JsonCompatibilityTest {
 
     private static Definition document(Choices choices) {
         boolean modern = choices.below(2) == 0;
-        return json("{'$schema':'https://json-schema.org/%s/schema','allOf':[%s]}"
-                .formatted(modern ? "draft/2020-12" : "draft-07", schema(choices, 2, modern)));
+        String text = "{'$schema':'https://json-schema.org/%s/schema','allOf':[%s]}"
+                .formatted(modern ? "draft/2020-12" : "draft-07", schema(choices, 2, modern));
+        // Only an import may have keywords that its draft ignores.
+        return SchemaParser.parseImported(SchemaType.JSON, Samples.quoted(text), List.of(), Map.of())
+                .definition();
     }
 
     private static String schema(Choices choices, int depth, boolean modern) {

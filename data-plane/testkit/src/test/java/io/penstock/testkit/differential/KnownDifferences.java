@@ -15,6 +15,8 @@ final class KnownDifferences {
             Pattern.compile("\"filter_subjects?\"|\"max_deliver\":[1-9]|\"deliver_policy\":\"(?!all)|\"reset_seq\"");
 
     private static final Pattern SCHEDULE = Pattern.compile("(^|\r\n)Nats-Schedule: *[@0]");
+    private static final Pattern SETS_OR_ENDS_SCHEDULE =
+            Pattern.compile("Nats-Schedule: *(@at 2101-|@every 2h|0 0 0 29)|Nats-Schedule-Next: *purge");
     private static final Pattern ODD_NAME = Pattern.compile("\"name\"\\s*:\\s*(\"\"|\"a[./]b\"|null)");
 
     /** Whether a message was removed, or a consumer may have passed over one or given one up. */
@@ -78,6 +80,11 @@ final class KnownDifferences {
         // faults.
         if ((headers.contains("Time-Zone") && !SCHEDULE.matcher(headers).find())
                 || (headers.contains("TTL") && config.path("allow_msg_counter").asBoolean())) {
+            return true;
+        }
+        // Schedules outlast limits and consumers here, and a cancellation needs one. schedules.api has what is alike.
+        if (config.path("allow_msg_schedules").asBoolean()
+                && SETS_OR_ENDS_SCHEDULE.matcher(headers).find()) {
             return true;
         }
         boolean limited =
