@@ -191,9 +191,10 @@ class DelayedJobsTest {
         stream("'retention':'workqueue','" + limit + "':" + most);
         consumer("W", "");
         List<String> taken = new ArrayList<>();
-        JsonNode answer;
-        while (error(answer = delay("j" + taken.size(), 60)) == 0 && taken.size() < 20) {
+        JsonNode answer = delay("j0", 60);
+        while (error(answer) == 0 && taken.size() < 20) {
             taken.add("j" + taken.size());
+            answer = delay("j" + taken.size(), 60);
         }
         refused(answer, 19060, limit);
         assertThat(error(delay("j0", 60))).as("a replacement").isZero();

@@ -111,8 +111,10 @@ record Cron(long seconds, long minutes, long hours, long days, long months, long
         if ((hours & ALL_HOURS) == ALL_HOURS) {
             return nextShown(after, zone);
         }
-        Instant local = LocalDateTime.ofInstant(after, zone).toInstant(ZoneOffset.UTC);
-        while ((local = nextShown(local, ZoneOffset.UTC)) != null) {
+        Instant shown = LocalDateTime.ofInstant(after, zone).toInstant(ZoneOffset.UTC);
+        for (Instant local = nextShown(shown, ZoneOffset.UTC);
+                local != null;
+                local = nextShown(local, ZoneOffset.UTC)) {
             LocalDateTime time = LocalDateTime.ofInstant(local, ZoneOffset.UTC);
             ZoneOffsetTransition change = zone.getRules().getTransition(time);
             Instant firing = change != null && change.isGap()

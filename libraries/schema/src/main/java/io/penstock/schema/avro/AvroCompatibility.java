@@ -56,10 +56,10 @@ public final class AvroCompatibility {
                 && !read.equals(written)) {
             findings.add(path, "the writer's decimal has scale " + written + ", the reader's " + read);
         }
-        if (reader.getProp(AvroType.UNIT) instanceof String read
-                && writer.getProp(AvroType.UNIT) instanceof String written
-                && !read.equals(written)) {
-            findings.add(path, "the writer's " + written + " would be read as " + read);
+        String readUnit = reader.getProp(AvroType.UNIT);
+        String writtenUnit = writer.getProp(AvroType.UNIT);
+        if (readUnit != null && writtenUnit != null && !readUnit.equals(writtenUnit)) {
+            findings.add(path, "the writer's " + writtenUnit + " would be read as " + readUnit);
         }
         switch (reader.getType()) {
             case ARRAY -> compare(reader.getElementType(), writer.getElementType(), path + "[*]");

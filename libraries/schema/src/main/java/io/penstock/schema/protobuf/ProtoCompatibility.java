@@ -3,7 +3,6 @@ package io.penstock.schema.protobuf;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor.Type;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import io.penstock.schema.Incompatibility;
@@ -135,14 +134,21 @@ public final class ProtoCompatibility {
     }
 
     /** Protobuf reads any number of the same encoding, but it cuts a large one and may change its sign. */
-    private static boolean holdsEveryValue(Type reader, Type writer) {
-        return switch (reader) {
-            case INT32, ENUM -> writer == Type.INT32 || writer == Type.ENUM || writer == Type.BOOL;
-            case UINT32 -> writer == Type.UINT32 || writer == Type.BOOL;
-            case INT64 -> writer == Type.INT64 || writer == Type.UINT32 || holdsEveryValue(Type.INT32, writer);
-            case UINT64 -> writer == Type.UINT64 || holdsEveryValue(Type.UINT32, writer);
-            case SINT64 -> writer == Type.SINT64 || writer == Type.SINT32;
-            default -> writer == reader;
+    private static boolean holdsEveryValue(FieldDescriptor.Type reader, FieldDescriptor.Type writer) {
+        return switch (writer) {
+            case BOOL ->
+                switch (reader) {
+                    case BOOL, INT32, ENUM, UINT32, INT64, UINT64 -> true;
+                    default -> false;
+                };
+            case INT32, ENUM ->
+                reader == FieldDescriptor.Type.INT32
+                        || reader == FieldDescriptor.Type.ENUM
+                        || reader == FieldDescriptor.Type.INT64;
+            case UINT32 ->
+                reader == writer || reader == FieldDescriptor.Type.INT64 || reader == FieldDescriptor.Type.UINT64;
+            case SINT32 -> reader == writer || reader == FieldDescriptor.Type.SINT64;
+            default -> reader == writer;
         };
     }
 

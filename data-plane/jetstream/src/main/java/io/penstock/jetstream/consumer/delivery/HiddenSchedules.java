@@ -100,10 +100,7 @@ final class HiddenSchedules {
         }
         boolean counted = isCounted(message.sequence());
         // A mirror also keeps the schedules that have fired.
-        boolean schedule = counted
-                || (config.retention() == RetentionPolicy.LIMITS
-                        && Headers.value(message.headers(), Schedule.PATTERN) instanceof String pattern
-                        && !pattern.isEmpty());
+        boolean schedule = counted || (config.retention() == RetentionPolicy.LIMITS && hasPattern(message));
         if (!schedule || !hides(consumer, message::headers)) {
             return false;
         }
@@ -122,10 +119,16 @@ final class HiddenSchedules {
     }
 
     private boolean matches(ConsumerState consumer, long sequence) {
-        return consumer.needs(sequence)
-                && (consumer.filter().isAll()
-                        || (stream.store().subjectOf(sequence) instanceof String subject
-                                && consumer.filter().matches(subject)));
+        if (consumer.filter().isAll()) {
+            return consumer.needs(sequence);
+        }
+        String subject = stream.store().subjectOf(sequence);
+        return subject != null && consumer.filter().matches(subject) && consumer.needs(sequence);
+    }
+
+    private static boolean hasPattern(MessageView message) {
+        String pattern = Headers.value(message.headers(), Schedule.PATTERN);
+        return pattern != null && !pattern.isEmpty();
     }
 
     private boolean wouldRun(ConsumerConfig consumer) {
