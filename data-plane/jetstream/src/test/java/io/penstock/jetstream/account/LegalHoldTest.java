@@ -5,7 +5,9 @@ import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.TestingAttachment;
 import io.penstock.jetstream.TestingSimNode;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +55,20 @@ class LegalHoldTest {
         claim();
         node.loop.advance(60 * SECOND);
         assertThat(node.payloads("S")).isEmpty();
+    }
+
+    @Test
+    void anMqttSessionStays() {
+        node.start();
+        new TestingAttachment(node.hosts, node.loop::advance, "device").session.detach(true, 10);
+        claim("penstock.legal_hold");
+        node.loop.advance(60 * SECOND);
+        var sessions = node.stream(MqttStreams.QUEUE).machine().features().mqtt();
+        assertThat(sessions.nextDeadline()).isLessThan(node.loop.now());
+
+        claim();
+        node.loop.advance(2 * SECOND);
+        assertThat(sessions.nextDeadline()).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
