@@ -334,14 +334,14 @@ class DeskTest extends PlanTest {
         BooleanSupplier claimed = () -> accountService.account(tenant.account()) != null
                 && accountService.account(tenant.account()).tags().contains("penstock.legal_hold");
         hold();
-        await(claimed::getAsBoolean);
+        await(claimed);
         succeeded(staff.post(path + "/actions/release-hold", NOTE));
         await(() -> !claimed.getAsBoolean());
 
         // This is all that 0.6.0 does.
         PostgresResource.force("update organization set held_since = now() where id = '" + tenant.org() + "'");
         bean(UnclaimedHolds.class).round();
-        await(claimed::getAsBoolean);
+        await(claimed);
     }
 
     private void hold() {

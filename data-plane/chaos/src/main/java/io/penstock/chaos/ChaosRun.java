@@ -66,14 +66,7 @@ final class ChaosRun {
                 (thread, failure) -> violations.add("rig", thread.getName() + " ended early: " + failure));
         try (ChaosCluster cluster = new ChaosCluster(3, folder, executable, jetStream);
                 TestingS3 store = archive ? startStore(cluster) : null) {
-            if (kind == Workload.Kind.W6) {
-                cluster.nodes().forEach(ChaosNode::listenForMqtt);
-            }
-            cluster.start();
-            if (cluster.awaitHealthy(START) == null) {
-                throw new IllegalStateException(
-                        "the cluster is not healthy after " + START.toSeconds() + " s; the logs are in " + folder);
-            }
+            start(cluster, kind);
             Workload workload = kind.create(cluster, random, violations);
             Neighbour neighbour = new Neighbour(cluster, workload, violations);
             FullAccount full = new FullAccount(cluster, violations);
@@ -84,10 +77,7 @@ final class ChaosRun {
             Optional<ArchiveLoad> archived =
                     Optional.ofNullable(store).map(s3 -> new ArchiveLoad(cluster, s3, seed, violations));
             archived.ifPresent(load -> prepare(executable, load::prepare));
-            // It comes after the archive, which refuses a stream with schedules. nats-server would deliver them early.
-            Optional<DelayedJobs> delayed = Optional.of(new DelayedJobs(cluster, fault != Fault.F13, violations))
-                    .filter(_ -> StrictBroker.isOurs(executable));
-            delayed.ifPresent(jobs -> prepare(executable, jobs::prepare));
+            Optional<DelayedJobs> delayed = prepareDelayedJobs(cluster, fault, violations);
             try (Terms terms = new Terms(cluster)) {
                 neighbour.start();
                 full.start();
@@ -143,6 +133,27 @@ final class ChaosRun {
                         violations.misses());
             }
         }
+    }
+
+    private void start(ChaosCluster cluster, Workload.Kind kind) throws Exception {
+        if (kind == Workload.Kind.W6) {
+            cluster.nodes().forEach(ChaosNode::listenForMqtt);
+        }
+        cluster.start();
+        if (cluster.awaitHealthy(START) == null) {
+            throw new IllegalStateException(
+                    "the cluster is not healthy after " + START.toSeconds() + " s; the logs are in " + folder);
+        }
+    }
+
+    /** Call it after the archive, which refuses a stream with schedules. nats-server would deliver the jobs early. */
+    private Optional<DelayedJobs> prepareDelayedJobs(ChaosCluster cluster, Fault fault, Violations violations) {
+        if (!StrictBroker.isOurs(executable)) {
+            return Optional.empty();
+        }
+        DelayedJobs jobs = new DelayedJobs(cluster, fault != Fault.F13, violations);
+        prepare(executable, jobs::prepare);
+        return Optional.of(jobs);
     }
 
     private TestingS3 startStore(ChaosCluster cluster) throws IOException {

@@ -7,6 +7,9 @@ import java.util.TreeMap;
 
 /** The stream assignments of a simulated cluster that has no metadata group. */
 public final class TestingAssignments {
+    /** False while a node of the last release is in the cluster. */
+    public boolean upgraded = true;
+
     public final Map<String, StreamAssignment> streams = new TreeMap<>();
     long index;
 

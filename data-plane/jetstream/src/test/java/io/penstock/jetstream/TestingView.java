@@ -32,7 +32,7 @@ final class TestingView implements Assignments {
 
     @Override
     public boolean supports(ClusterFeature feature) {
-        return true;
+        return nodes.assignments.upgraded;
     }
 
     /** Changes come in their order, however late. */

@@ -6,6 +6,7 @@ import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.jetstream.TestingSimCluster;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.protocol.jetstream.GoTime;
 import java.util.ArrayList;
@@ -228,6 +229,24 @@ class DelayedJobsTest {
                 delay("b", 60, "Nats-Batch-Id", "b", "Nats-Batch-Sequence", "2", "Nats-Batch-Commit", "1"),
                 19060,
                 "max_msgs");
+    }
+
+    @Test
+    void aRollingClusterKeepsToTheRulesOfTheLastRelease() {
+        TestingSimCluster cluster = new TestingSimCluster(1);
+        cluster.assignments.upgraded = false;
+        cluster.create("S", json(BASE + ",'retention':'interest'"));
+        for (boolean upgraded : List.of(false, true)) {
+            cluster.assignments.upgraded = upgraded;
+            cluster.request(5 * SECOND, "jobs.a", "", "Nats-Schedule", "@yearly", "Nats-Schedule-Target", "jobs.run");
+        }
+        String follower = cluster.follower();
+        cluster.crash(follower, false);
+        cluster.restart(follower);
+        cluster.settle();
+        cluster.assertEqualReplicas();
+        var state = cluster.stream("S").machine().store().state();
+        assertThat(List.of(state.messages(), state.firstSequence())).containsExactly(1L, 2L);
     }
 
     @Test
