@@ -1,6 +1,6 @@
 # docs/operations/kubernetes.md explains the installation. Values marked "required" have no default.
 
-# Demands three zones, two replicas of each service and verified TLS on every hop. False is for a trial.
+# Demands three zones, two replicas of each service, verified TLS on every hop and backups. False is for a trial.
 production: true
 fullnameOverride: ""
 clusterDomain: cluster.local
@@ -223,8 +223,11 @@ check:
     requests: {cpu: 100m, memory: 256Mi}
     limits: {memory: 256Mi}
 
+# Backups are scheduled once location or claim is set. Production needs them.
 backup:
-  enabled: false
+  enabled: true
+  # True installs production without scheduled backups.
+  waived: false
   # In UTC.
   schedule: "17 2 * * *"
   suspend: false

@@ -214,6 +214,15 @@ test('connector workers are off by default, and reach only what they need once t
   expect(next).toBe(2 ** 32);
 });
 
+test('a trial and a waiver install without backups', async () => {
+  for (const values of [TRIAL, { backup: { waived: true } }]) {
+    const args = ['template', 'penstock', CHART, '--kube-version=1.34.0'];
+    const { ok, output } = await helm(args, EXAMPLE, { backup: { location: '' } }, values);
+    expect(ok, output).toBe(true);
+    expect(output).not.toContain('CronJob');
+  }
+});
+
 test('a role replaces the keys of the archive and of the backup', async () => {
   const render = async (file: string, values: object) => {
     const args = ['template', 'other', CHART, '--kube-version=1.34.0', `--show-only=templates/${file}.yaml`];
@@ -267,6 +276,8 @@ test('wrong values are refused by name', async () => {
     [{ mqtt: { host: '' } }, /mqtt.host is required/],
     [{ keys: { wrapping: 'transit' } }, /needs keys.transit.url/],
     [{ backup: { s3: { role: 'arn:aws:iam::1:role/backups' } } }, /\/backup\/s3\/role/],
+    [{ backup: { location: '' } }, /production needs backups/],
+    [{ backup: { enabled: false } }, /production needs backups/],
     [{ backup: { claim: 'backups' } }, /exactly one of backup.location and backup.claim/],
     [{ networkPolicy: { metricsFrom: [] } }, /needs Prometheus in networkPolicy.metricsFrom/],
   ];

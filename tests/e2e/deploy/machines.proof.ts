@@ -222,8 +222,10 @@ test('the sample starts in production mode, serves through its balancer and is b
   // The refusal comes from a node, so the CONNECT has passed the balancer and TLS.
   const device = 'mosquitto_pub -h nats.example.com -p 8883 -V 5 -u press -P wrong -t a -n --cafile'.split(' ');
   expect(() => run({ args: [...device, join(common, 'tls', 'ca.pem')] })).toThrow(/not authori[sz]ed|bad user name/i);
-  run(backup);
-  expect(readdirSync(backup.env.PENSTOCK_ADMIN_BACKUP_LOCATION ?? '')).not.toEqual([]);
+  expect(() => run(backup)).toThrow(/backup\.location/);
+  const location = join(work, 'machine-0', 'penstock-backup');
+  run({ ...backup, env: { ...backup.env, PENSTOCK_ADMIN_BACKUP_LOCATION: location } });
+  expect(readdirSync(location)).not.toEqual([]);
 
   const leaving = nodes[2] as ChildProcess;
   leaving.kill('SIGUSR2');

@@ -16,6 +16,9 @@
 {{- if not (hasPrefix "https://" .Values.keycloak.url) }}
 {{- $faults = append $faults "keycloak.url must begin with https:// in production" }}
 {{- end }}
+{{- if not (or (include "penstock.backsUp" .) .Values.backup.waived) }}
+{{- $faults = append $faults "production needs backups: set backup.location or backup.claim, with backup.enabled=true. To run without them, set backup.waived=true" }}
+{{- end }}
 {{- if and .Values.console.ingress.enabled (not .Values.trustedProxies) }}
 {{- $faults = append $faults "console.ingress needs trustedProxies in production: otherwise all tenants share one address and its limits" }}
 {{- end }}
@@ -43,7 +46,7 @@
 {{- if and (eq .Values.keys.wrapping "transit") (not .Values.keys.transit.url) }}
 {{- $faults = append $faults "keys.wrapping=transit needs keys.transit.url" }}
 {{- end }}
-{{- if and (or .Values.backup.enabled .Values.backup.restore.name) (eq (empty .Values.backup.location) (empty .Values.backup.claim)) }}
+{{- if and (or (include "penstock.backsUp" .) .Values.backup.restore.name) (eq (empty .Values.backup.location) (empty .Values.backup.claim)) }}
 {{- $faults = append $faults "backup needs exactly one of backup.location and backup.claim" }}
 {{- end }}
 {{- if and .Values.backup.restore.name (lookup "v1" "ServiceAccount" .Release.Namespace "default") }}

@@ -1,6 +1,6 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $policy := .Values.networkPolicy }}
-{{- $installed := concat (include "penstock.components" . | fromJsonArray) (ternary (list "backup") list .Values.backup.enabled) }}
+{{- $installed := concat (include "penstock.components" . | fromJsonArray) (ternary (list "backup") list (not (empty (include "penstock.backsUp" .)))) }}
 {{- /* Every call between the chart's pods. */}}
 {{- $calls := list
   (dict "to" "broker" "ports" (list 6222 6322) "from" (list "broker"))

@@ -16,7 +16,7 @@ settings: |
   role billing_owner billing-database-owner {{ $names.billing }}
   role billing_app billing-database {{ $names.billing }}
   {{- end }}
-  {{- if $backup.enabled }}
+  {{- if include "penstock.backsUp" $ }}
   role {{ $backup.databaseUser }} backup-database {{ $names.accountService }}
   backup {{ ternary "with-keycloak" "without-keycloak" $backup.keycloak }}
   {{- end }}

@@ -53,3 +53,8 @@ spec:
     {{- end }}
     {{- include "penstock.volumes" $self | nindent 4 }}
 {{- end }}
+
+{{/* Not empty if backups are scheduled. */}}
+{{- define "penstock.backsUp" -}}
+{{- if and .Values.backup.enabled (or .Values.backup.location .Values.backup.claim) }}true{{ end -}}
+{{- end }}

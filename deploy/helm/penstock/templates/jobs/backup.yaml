@@ -1,4 +1,4 @@
-{{- if .Values.backup.enabled }}
+{{- if include "penstock.backsUp" . }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
