@@ -37,6 +37,12 @@ public enum MetadataFlag {
         return "true".equalsIgnoreCase(config.metadata().get(key));
     }
 
+    public StreamConfig turnOn(StreamConfig config) {
+        Map<String, String> metadata = new HashMap<>(config.metadata());
+        metadata.put(key, "true");
+        return config.toBuilder().metadata(metadata).build();
+    }
+
     /** Refuses a flag that is neither true nor false, so that a typing error does not pass for "off". */
     public static void check(StreamConfig config) {
         for (MetadataFlag flag : values()) {

@@ -51,11 +51,14 @@ final class PlannedPromotion {
     private static final long MARGIN_SECONDS = 5;
 
     private static final String UNREACHABLE = "the origin can not be reached";
+    private static final String BEHIND = "the mirror has not caught up in time";
     private static final String NO_HAND_OVER = "the origin does not hand over to this mirror";
 
     enum Mode {
         /** Promotes with what the mirror has, if it cannot get everything. */
         ANYWAY,
+        /** As {@link #ANYWAY} if the origin does not answer, and else fails instead. */
+        UNLESS_LOST,
         /** Fails instead. */
         PLANNED,
         /** As {@link #PLANNED}, but only for a decision that the origin has made already. */
@@ -81,6 +84,9 @@ final class PlannedPromotion {
     private long originEnd = -1;
     /** Whether the origin may have recorded its decision. */
     private boolean mayBeDecided;
+
+    /** Whether the origin's leader has answered. */
+    private boolean originHeard;
 
     private boolean waitedForSilence;
     /** What is reported if the time runs out now. */
@@ -160,7 +166,7 @@ final class PlannedPromotion {
 
     /** Goes on once the standby has all of a cut that begins now. */
     private void cut(Consumer<StandbyStatus> next) {
-        obstacle = "the mirror has not caught up in time";
+        obstacle = BEHIND;
         tryCut(next);
     }
 
@@ -282,7 +288,7 @@ final class PlannedPromotion {
     // --- a mirror to which the origin does not hand over ------------------------------------------------------------
 
     private void copyWithoutCuts() {
-        if (mode != Mode.ANYWAY) {
+        if (mode == Mode.PLANNED || mode == Mode.RESUMED) {
             giveUp(NO_HAND_OVER);
             return;
         }
@@ -298,12 +304,24 @@ final class PlannedPromotion {
         info(region, mirror.name(), Math.max(POLL_NANOS, left()), info -> {
             if (info != null && lastSequence(info) < originEnd && left() > 0) {
                 poll(this::awaitCopy);
+            } else if (!mayLeaveBehind() && (info == null || isBehind(info))) {
+                giveUp(BEHIND);
             } else if (StreamRole.of(mirror).isStandby()) {
                 askStandby(pending, mirror, FailoverRequests.copyNow(), MAX_WAIT_NANOS, _ -> promoteAsItIs());
             } else {
                 promoteAsItIs();
             }
         });
+    }
+
+    /** A mirror with a filter need not reach the origin's last sequence. */
+    private boolean isBehind(ObjectNode info) {
+        boolean filters = !mirror.mirror().filterSubject().isEmpty()
+                || !mirror.mirror().subjectTransforms().isEmpty();
+        return lastSequence(info) < originEnd
+                && (!filters
+                        || info.at("/mirror/lag").asLong() > 0
+                        || info.path("mirror").has("error"));
     }
 
     // --- the end ----------------------------------------------------------------------------------------------------
@@ -313,20 +331,32 @@ final class PlannedPromotion {
         if (now != null && now.mirror() == null) {
             // Another request has promoted it meanwhile.
             pending.answerHere(update.apply(null));
-        } else if (mode == Mode.ANYWAY && originMayResumeUnchecked()) {
+        } else if (mayLeaveBehind() && originMayResumeUnchecked()) {
             waitedForSilence = true;
             pending.later(POLL_NANOS, () -> {
                 deadline = pending.waitedNanos() + MAX_WAIT_NANOS;
                 begin(others);
             });
-        } else if (mode == Mode.ANYWAY) {
+        } else if (mayLeaveBehind()) {
             promoteAsItIs();
         } else if (mayBeDecided) {
             throw OwnError.PROMOTION_PENDING.raise("the promotion is not finished: " + why
                     + "; if the origin has decided, it stays stopped and the promotion completes by itself");
         } else {
-            throw aborted(why);
+            throw aborted(
+                    mode == Mode.UNLESS_LOST
+                            ? why + "; promote with planned set to false to leave the rest behind"
+                            : why);
         }
+    }
+
+    private boolean mayLeaveBehind() {
+        if (mode != Mode.UNLESS_LOST) {
+            return mode == Mode.ANYWAY;
+        }
+        // An ordinary mirror that takes other subjects does not stop its origin.
+        boolean replaces = StreamRole.of(mirror).isStandby() || originEnd >= 0;
+        return !replaces || !originHeard || reachableOrigin(pending, mirror, others) == null;
     }
 
     /** Such an origin would confirm publishes that the promoted stream lacks, until it hears of the promotion. */
@@ -489,6 +519,9 @@ final class PlannedPromotion {
             if (info == null) {
                 giveUp(obstacle);
             } else {
+                // A replica without a quorum answers too.
+                originHeard = !info.path("cluster").has("raft_group")
+                        || !info.at("/cluster/leader").asText().isEmpty();
                 next.accept(info);
             }
         });

@@ -23,18 +23,25 @@ import java.util.function.UnaryOperator;
 final class PromoteRequest {
     /**
      * @param subjects in place of the origin's; may be absent
-     * @param planned whether to abort instead of leaving anything behind
+     * @param planned whether to abort instead of leaving anything behind; if absent, only while the origin answers
      */
     record Body(
             @JsonProperty("subjects") List<String> subjects,
-            @JsonProperty("planned") boolean planned) {}
+            @JsonProperty("planned") Boolean planned) {
+        PlannedPromotion.Mode mode() {
+            if (planned == null) {
+                return PlannedPromotion.Mode.UNLESS_LOST;
+            }
+            return planned ? PlannedPromotion.Mode.PLANNED : PlannedPromotion.Mode.ANYWAY;
+        }
+    }
 
     private PromoteRequest() {}
 
     static Body read(ApiCall call) {
         try {
             return Calls.isBlank(call.body())
-                    ? new Body(null, false)
+                    ? new Body(null, null)
                     : JetStreamJson.read(call.body(), Body.class, true);
         } catch (InvalidJsonException e) {
             throw JsError.INVALID_JSON.raise(e.getMessage());

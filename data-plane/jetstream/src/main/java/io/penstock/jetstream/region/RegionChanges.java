@@ -242,7 +242,7 @@ final class RegionChanges {
             throw JsError.CLUSTER_NOT_AVAIL.raise();
         }
         if (!others.isInDoubt(account, existing(pending, name))) {
-            update(pending, update, name, PlannedPromotion.Mode.ANYWAY, _ -> update);
+            update(pending, update, name, PlannedPromotion.Mode.UNLESS_LOST, _ -> update);
             return;
         }
         pending.later(RETRY_NANOS, () -> {
@@ -292,7 +292,8 @@ final class RegionChanges {
 
     void promote(PendingCall pending, String name) {
         StreamConfig mirror = existing(pending, name);
-        boolean planned = PromoteRequest.read(pending.call()).planned();
+        PlannedPromotion.Mode asked = PromoteRequest.read(pending.call()).mode();
+        boolean planned = asked == PlannedPromotion.Mode.PLANNED;
         if (pending.account().context().awaitsSuccessor(mirror)) {
             takeBack(pending, mirror, planned);
             return;
@@ -304,9 +305,7 @@ final class RegionChanges {
         if (planned && StreamRole.of(mirror) == StreamRole.MIRROR) {
             throw OwnError.PROMOTION_ABORTED.raise("a planned promotion needs a failover mirror");
         }
-        PlannedPromotion.Mode mode = pending.call().isPart()
-                ? PlannedPromotion.Mode.RESUMED
-                : planned ? PlannedPromotion.Mode.PLANNED : PlannedPromotion.Mode.ANYWAY;
+        PlannedPromotion.Mode mode = pending.call().isPart() ? PlannedPromotion.Mode.RESUMED : asked;
         Function<StreamConfig, ApiCall> afterCut =
                 ofCut -> PromoteRequest.asUpdate(pending.call(), existing(pending, name), ofCut);
         Runnable proceed = () -> PlannedPromotion.status(pending, mirror, status -> {

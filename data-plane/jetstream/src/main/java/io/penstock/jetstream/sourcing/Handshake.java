@@ -1,6 +1,7 @@
 package io.penstock.jetstream.sourcing;
 
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.ApplyResult;
@@ -8,6 +9,7 @@ import io.penstock.jetstream.state.SourcedRecord;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
@@ -219,7 +221,11 @@ final class Handshake {
         long own = ++attempt;
         probing = false;
         waitedTicks = 0;
-        stream.write(SourcedRecord.reset(stream.id(), source.key(), identity, sequence, time), 0, result -> {
+        byte[] record = SourcedRecord.reset(stream.id(), source.key(), identity, sequence, time);
+        boolean leaves = last().sequence() > 0
+                && !StreamRole.of(stream.machine().config()).isStandby()
+                && stream.group().supports(ClusterFeature.SAFE_DEFAULTS);
+        stream.write(leaves ? SourcedRecord.leaving(record) : record, 0, result -> {
             if (asking && own == attempt && result instanceof ApplyResult.Refused refused) {
                 fail(Stall.ofLimit(refused.error()));
             } else if (asking && own == attempt) {

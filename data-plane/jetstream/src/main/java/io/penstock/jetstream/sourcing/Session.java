@@ -39,6 +39,7 @@ final class Session implements CopyHandler {
     /** Messages up to this time were copied from an earlier origin, of which this one may be a backup. */
     private final long copiedUntil;
 
+    private final CopiedBefore repeats;
     private final BufferBudget budget;
     private final Runnable wake;
     private final DeliveryReply delivery = new DeliveryReply();
@@ -74,10 +75,12 @@ final class Session implements CopyHandler {
             ConsumerRequest.Created created,
             long position,
             long copiedUntil,
+            CopiedBefore repeats,
             BufferBudget budget,
             Runnable wake) {
         this.requests = requests;
         this.copiedUntil = copiedUntil;
+        this.repeats = repeats;
         this.consumer = created;
         this.delivered = created.streamSequence();
         this.consumerSequence = created.consumerSequence();
@@ -120,7 +123,7 @@ final class Session implements CopyHandler {
         consumerSequence++;
         delivered = Math.max(delivered, delivery.streamSequence);
         pending = delivery.pending;
-        return needed && pack(message);
+        return needed && !repeats.includes(message) && pack(message);
     }
 
     private boolean pack(InboundMessage message) {

@@ -353,7 +353,8 @@ final class SourceLink {
             Runnable work = SourceLink.this::work;
             SourcePosition last = stream.machine().features().positions().of(source.key());
             long copiedUntil = last.sequence() == 0 && last.time() > 0 ? last.time() : -1;
-            session = new Session(requests, consumer, position, copiedUntil, budget, () -> loop.execute(work));
+            CopiedBefore repeats = CopiedBefore.of(stream.machine(), source);
+            session = new Session(requests, consumer, position, copiedUntil, repeats, budget, () -> loop.execute(work));
             if (silenceLimit == SILENT_TICKS || heardTicks > 0) {
                 originStall = null;
             }

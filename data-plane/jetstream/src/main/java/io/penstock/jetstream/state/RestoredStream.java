@@ -14,6 +14,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.store.MemoryStreamStore;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * Gathers what a stream that comes from a backup is beside its messages: consumers, message ids, ends of life. Nothing of
@@ -108,7 +109,8 @@ public final class RestoredStream {
 
     /** Takes a position that the archive states, after its messages: the message that showed it may be gone. */
     public void position(SourcePosition position) {
-        if (scratch.sources().containsKey(position.key()) || position.key().equals(SourcePositions.FORMER_ORIGIN)) {
+        String source = Objects.requireNonNullElse(SourcePositions.sourceThatLeft(position), position.key());
+        if (scratch.sources().containsKey(source) || position.key().equals(SourcePositions.FORMER_ORIGIN)) {
             scratch.features().positions().put(position);
         }
     }

@@ -21,7 +21,7 @@ import java.util.function.IntUnaryOperator;
  *
  * <pre>
  *   SOURCED:      key | identity | after | through | (sequence | time | subject | headers | payload)*
- *   SOURCE_RESET: key | identity | sequence | time
+ *   SOURCE_RESET: key | identity | sequence | time | (1, to keep the position so far)?
  * </pre>
  *
  * A record covers the origin's sequences behind {@code after} up to {@code through}. It is applied only if the position
@@ -83,6 +83,13 @@ public final class SourcedRecord {
                 .toBytes();
     }
 
+    /** A {@link #reset} that also keeps the position so far. It needs {@code ClusterFeature.SAFE_DEFAULTS}. */
+    public static byte[] leaving(byte[] reset) {
+        byte[] record = Arrays.copyOf(reset, reset.length + 1);
+        record[reset.length] = 1;
+        return record;
+    }
+
     /** The origin's sequence up to which a stream has copied. */
     public static long position(StreamMachine stream, String key) {
         return key.equals(Source.MIRROR_KEY)
@@ -103,6 +110,9 @@ public final class SourcedRecord {
                     SourcePositions.FORMER_ORIGIN, last.identity(), last.sequence(), last.time(), last.storedAt()));
         }
         positions.put(new SourcePosition(key, identity, in.varint(), in.varint(), last.storedAt()));
+        if (in.hasMore() && in.u8() == 1) {
+            positions.leave(last);
+        }
         stream.messages().touched();
         return ApplyResult.Status.DONE;
     }

@@ -54,7 +54,8 @@ class FailoverLossTest extends TestingFailover {
     @Test
     void aMirrorThatCannotCatchUpSkipsPastTheOriginsEndOnce() {
         lagging("S", "");
-        assertThat(east.ok("STREAM.PROMOTE.M", "").at(SKIPPED).asText()).isEqualTo("2-5000002");
+        assertThat(east.ok("STREAM.PROMOTE.M", "{'planned':false}").at(SKIPPED).asText())
+                .isEqualTo("2-5000002");
         assertThat(description(east.api("STREAM.PROMOTE.M", ""))).isEmpty();
         east.ok("STREAM.UPDATE.M", config("M", "'subjects':['s.>'],'metadata':{'penstock.skipped_sequences':'1-9'}"));
         eastRegion.restart();
@@ -128,7 +129,7 @@ class FailoverLossTest extends TestingFailover {
         regions.run(10 * SECOND);
         work(east, "M.c", 9);
         settle();
-        north.ok("STREAM.PROMOTE.SECOND", "");
+        north.ok("STREAM.PROMOTE.SECOND", "{'planned':false}");
         settle();
         assertThat(north.ok("STREAM.MSG.GET.SECOND", "{'seq':2}")
                         .at("/message/subject")
@@ -181,7 +182,7 @@ class FailoverLossTest extends TestingFailover {
                 config("S", "'subjects':['$PENSTOCK.deleted.S'],'metadata':{'penstock.suspended':'true'}"));
         west.ok("CONSUMER.PAUSE.S.c", "{'pause_until':'2099-01-01T00:00:00Z'}");
         settle();
-        east.ok("STREAM.PROMOTE.M", "");
+        east.ok("STREAM.PROMOTE.M", "{'planned':false}");
         assertThat(work(east, "S.c", 9)).containsExactly("1");
     }
 

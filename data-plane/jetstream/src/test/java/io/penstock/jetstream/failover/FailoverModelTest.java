@@ -251,14 +251,14 @@ class FailoverModelTest {
             }
             if (!killed) {
                 useCutOff(origin);
-                promote("", copiedAt);
+                promote("{'planned':false}", copiedAt);
                 use();
                 useCutOff(origin);
                 join();
             } else if (random.nextInt(3) == 0) {
                 startEmptyUntilPromoted(origin);
             } else {
-                promote("", copiedAt);
+                promote("{'planned':false}", copiedAt);
                 use();
                 returnAfterKill(origin);
             }
@@ -269,7 +269,7 @@ class FailoverModelTest {
             away = origin.held();
             note("the disks of " + origin + " are away");
             start(origin, origin.region.emptyDisks());
-            promote("", copiedAt);
+            promote("{'planned':false}", copiedAt);
             use();
             kill(origin);
             note("the disks of " + origin + " are back");
@@ -314,7 +314,7 @@ class FailoverModelTest {
                 application.publish(client);
                 run(SECOND);
             }
-            promote("", stateAt);
+            promote("{'planned':false}", stateAt);
         }
 
         /** The origin gives new jobs the sequences, keys and numbers of earlier ones, perhaps with its clock behind. */
@@ -353,7 +353,7 @@ class FailoverModelTest {
             origin.region.loops.skew = 0;
 
             start(other, other.region.copyDisks(), origin);
-            promote("", stateAt);
+            promote("{'planned':false}", stateAt);
             use();
             start(origin, origin.region.copyDisks());
         }
@@ -376,7 +376,7 @@ class FailoverModelTest {
             publishAndRedrive();
             kill(origin);
             jobs.uncopiedSince(since);
-            promote("", since);
+            promote("{'planned':false}", since);
             use();
             note("the disks of " + origin + " are back");
             start(origin, own);
@@ -412,7 +412,7 @@ class FailoverModelTest {
             run(SECOND / 2);
             if (random.nextInt(3) > 0) {
                 jobs.uncopiedSince(copiedAt);
-                promote("", copiedAt);
+                promote("{'planned':false}", copiedAt);
                 use();
             }
             note("the stream in " + origin + " is restored");
@@ -439,7 +439,7 @@ class FailoverModelTest {
             assertThat(application.pull(other.region.a, 1)).as("stale jobs").isEmpty();
             if (random.nextBoolean()) {
                 jobs.uncopiedSince(handedOverAt);
-                promote("", handedOverAt);
+                promote("{'planned':false}", handedOverAt);
             } else {
                 declareAgain();
             }

@@ -119,14 +119,14 @@ class PlannedPromotionTest extends TestingFailover {
     }
 
     @Test
-    void aMirrorThatCannotCatchUpIsPromotedOnlyWithoutTheOption() {
+    void aMirrorThatCannotCatchUpIsPromotedOnlyWithPlannedFalse() {
         mirrored("S", "");
         regions.gateways.deaf.add("S");
         regions.run(60 * SECOND);
         publish(west, 1, 1);
         assertThat(error(east.api("STREAM.PROMOTE.M", PLANNED))).isEqualTo(19030);
         publish(west, 2, 2);
-        assertThat(east.ok("STREAM.PROMOTE.M", "")
+        assertThat(east.ok("STREAM.PROMOTE.M", "{'planned':false}")
                         .at("/config/metadata/penstock.skipped_sequences")
                         .asText())
                 .startsWith("1-");

@@ -97,7 +97,7 @@ class StandbyHandOverTest extends TestingFailover {
         waitingForTheReceiver();
         switch (end) {
             case "deleted" -> east.ok("STREAM.DELETE.NEXT_M", "");
-            case "promoted" -> east.ok("STREAM.PROMOTE.NEXT_M", "");
+            case "promoted" -> east.ok("STREAM.PROMOTE.NEXT_M", "{'planned':false}");
             case "suspended" ->
                 east.ok(
                         "STREAM.UPDATE.NEXT_M",

@@ -304,7 +304,7 @@ class SupersessionTest extends TestingFailover {
                 "STREAM.UPDATE.S",
                 config("S", "'subjects':['$PENSTOCK.deleted.S'],'metadata':{'penstock.suspended':'true'}"));
         settle();
-        east.ok("STREAM.PROMOTE.M", "");
+        east.ok("STREAM.PROMOTE.M", "{'planned':false}");
 
         JsonNode restored = west.manage("STREAM.UPDATE.S", config("S", SUBJECTS));
         assertThat(restored.at("/config/subjects/0").asText()).isEqualTo("s.>");

@@ -65,7 +65,10 @@ public final class RedriveRequests {
             cancel(call, stream, consumer);
             return;
         }
-        Selection selection = select(call, stream, consumer, request);
+        String source = request.stream() == null
+                ? deadLetterStream(call, stream, consumer, request)
+                : sideStream(call, stream, request.stream());
+        Selection selection = select(source, consumer, request);
         if (counting.getOrDefault(call.account().name(), 0) >= MOST_COUNTING) {
             throw JsError.STREAM_TOO_MANY_REQUESTS.raise();
         }
@@ -98,7 +101,7 @@ public final class RedriveRequests {
         }
     }
 
-    private static Selection select(
+    private static String deadLetterStream(
             ApiCall call, StreamLeader stream, ConsumerState consumer, Requests.RedriveRequest request) {
         String subject = consumer.features().deadLetterSubject();
         if (subject.isEmpty()) {
@@ -116,12 +119,25 @@ public final class RedriveRequests {
         if (!request.subject().isEmpty() && streams.taking(request.subject()) == null) {
             throw badRequest(StreamLookup.noStreamTakes(request.subject()));
         }
+        return source.name();
+    }
+
+    /** The control plane gives a consumer the jobs back that a failover had left behind. */
+    private static String sideStream(ApiCall call, StreamLeader stream, String name) {
+        Calls.expectManagement(call);
+        if (!new StreamLookup(stream.group(), stream.account()).exists(name)) {
+            throw JsError.STREAM_NOT_FOUND.raise();
+        }
+        return name;
+    }
+
+    private static Selection select(String source, ConsumerState consumer, Requests.RedriveRequest request) {
         if (!request.dryRun()) {
             checkIdle(consumer);
         }
         List<Long> sequences = request.all() ? List.of() : List.copyOf(new TreeSet<>(request.sequences()));
         // The consumer may have had another subject of this stream before.
-        return new Selection(source.name(), "", ">", request.all() ? 0 : sequences.getLast(), sequences);
+        return new Selection(source, "", ">", request.all() ? 0 : sequences.getLast(), sequences);
     }
 
     private static void checkIdle(ConsumerState consumer) {

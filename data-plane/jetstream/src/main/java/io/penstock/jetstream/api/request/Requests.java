@@ -55,7 +55,8 @@ public final class Requests {
             @JsonProperty("cancel") boolean cancel,
             @JsonProperty("dry_run") boolean dryRun,
             @JsonProperty("rate") long rate,
-            @JsonProperty("subject") String subject) {
+            @JsonProperty("subject") String subject,
+            @JsonProperty("stream") String stream) {
         public RedriveRequest {
             subject = subject == null ? "" : subject.strip();
         }

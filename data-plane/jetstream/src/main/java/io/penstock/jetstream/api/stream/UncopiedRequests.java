@@ -16,6 +16,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.RedrivenJobs;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
@@ -100,17 +101,18 @@ public final class UncopiedRequests {
         long last = store.state().lastSequence();
         ObjectNode fields = JetStreamJson.object()
                 .put("in_place", refusal == null)
+                .put("identity", stream.identity())
                 .put("last_seq", last)
                 .put("first_seq", first)
                 .put("messages", first == 0 ? 0 : store.pending(SubjectFilter.ALL, first, last, false));
         if (refusal != null) {
             fields.put("reason", refusal.description());
         }
-        addJobs(uncopied.jobs(), page.offset, fields);
+        addJobs(Failover.firstName(stream.machine().config()), uncopied.jobs(), page.offset, fields);
         Responder.ok(call, TYPE, fields);
     }
 
-    private static void addJobs(List<RedrivenJobs.OfConsumer> all, long offset, ObjectNode fields) {
+    private static void addJobs(String stream, List<RedrivenJobs.OfConsumer> all, long offset, ObjectNode fields) {
         ArrayNode shown = fields.put("offset", offset).putArray("jobs");
         long total = 0;
         long bytes = 0;
@@ -121,6 +123,8 @@ public final class UncopiedRequests {
                         && shown.size() < LetterRequest.MOST_MESSAGES
                         && bytes < LetterRequest.MOST_BYTES) {
                     shown.addObject()
+                            .put("stream", stream)
+                            .put("seq", job.sequence())
                             .put("consumer", consumer.name())
                             .put("id", consumer.name() + "/" + consumer.created() + "/" + job.key())
                             .put("subject", Subjects.toUtf8(job.subject()))

@@ -2,6 +2,7 @@ package io.penstock.jetstream.failover.standby;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
@@ -248,6 +249,9 @@ public final class FailoverMirror implements MirrorFeed {
         StreamConfig config = CutConfig.promoted(
                 machine.config(), state.config(), state.history().messages() > 0);
         config = OriginSettings.note(machine.config(), state.config(), config);
+        if (MetadataFlag.DELETION_PROTECTION.isSet(state.config()) && !MetadataFlag.DELETED.isSet(state.config())) {
+            config = MetadataFlag.DELETION_PROTECTION.turnOn(config);
+        }
         config = PromotionNote.COPIED_EPOCHS.set(config, state.epochs());
         config = PromotionNote.BORN.set(config, PromotionNote.BORN.of(state.config()));
         if (!state.term().equals(OriginTerm.NONE)) {

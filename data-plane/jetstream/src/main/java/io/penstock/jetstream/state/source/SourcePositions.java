@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +22,9 @@ public final class SourcePositions implements OptionalState {
     /** The key under which a failover mirror keeps its last position in an origin of another identity. */
     public static final String FORMER_ORIGIN = ">";
 
+    /** A round of failing over and back leaves two origins. */
+    private static final int MAX_LEFT_ORIGINS = 4;
+
     private static final int POSITION_BYTES = 200;
 
     private final TreeMap<String, SourcePosition> byKey = new TreeMap<>();
@@ -36,6 +40,34 @@ public final class SourcePositions implements OptionalState {
         if (byKey.put(position.key(), position) == null) {
             memoryBytes += bytes(position);
         }
+    }
+
+    /** Keeps the last position in an origin that the source leaves for another, as in a failover. */
+    public void leave(SourcePosition last) {
+        String key = leftPrefix(last.key()) + last.identity();
+        put(new SourcePosition(key, last.identity(), last.sequence(), last.time(), last.storedAt()));
+        List<SourcePosition> left = left(last.key());
+        if (left.size() > MAX_LEFT_ORIGINS) {
+            remove(Collections.min(left, Comparator.comparingLong(SourcePosition::time)));
+        }
+    }
+
+    /** The last positions in the origins that a source has left. */
+    public List<SourcePosition> left(String source) {
+        String prefix = leftPrefix(source);
+        return List.copyOf(byKey.subMap(prefix, prefix + Character.MAX_VALUE).values());
+    }
+
+    private static String leftPrefix(String source) {
+        return FORMER_ORIGIN + source + "\n";
+    }
+
+    /** The key of the source that has left this position; null for any other position. */
+    public static String sourceThatLeft(SourcePosition position) {
+        int end = position.key().lastIndexOf('\n');
+        return end > 0 && position.key().startsWith(FORMER_ORIGIN)
+                ? position.key().substring(FORMER_ORIGIN.length(), end)
+                : null;
     }
 
     /** Notes how far a source of a failover mirror's origin has come, unless a later position is known. */
@@ -55,10 +87,13 @@ public final class SourcePositions implements OptionalState {
     public void reconfigured(Set<String> before, Set<String> after, long firstSequence) {
         List<SourcePosition> retired = new ArrayList<>();
         for (SourcePosition position : all()) {
-            if (before.contains(position.key()) && after.contains(position.key())) {
+            String left = sourceThatLeft(position);
+            String source = left == null ? position.key() : left;
+            if (before.contains(source) && after.contains(source)) {
                 continue;
             }
-            if (position.storedAt() < firstSequence
+            if (left != null
+                    || position.storedAt() < firstSequence
                     || position.key().equals(Source.MIRROR_KEY)
                     || (position.key().equals(FORMER_ORIGIN) && !after.contains(Source.MIRROR_KEY))) {
                 remove(position);
