@@ -50,6 +50,7 @@ func TestEveryAttributeOfAnActionReachesItsRequest(t *testing.T) {
 		{"fail_back", kind.Values{}, stream + "fail-back", `{}`},
 		{"republish_uncopied", kind.Values{}, stream + "republish-uncopied", `{}`},
 		{"mirror_account", kind.Values{"dry_run": true}, "accounts/a/actions/mirror", `{"region":"west"}`},
+		{"switch_account", kind.Values{"planned": false}, "accounts/a/actions/switch", `{"planned":false}`},
 		{"switch_account", kind.Values{"region": "west", "planned": true, "dry_run": true}, "accounts/a/actions/switch", `{"planned":true,"region":"west"}`},
 		{"return_account", kind.Values{"republish": true, "dry_run": true}, "accounts/a/actions/return", `{"republish":true}`},
 	} {

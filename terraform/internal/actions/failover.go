@@ -23,9 +23,9 @@ func mirrorAccount() *call {
 func switchAccount() *call {
 	out := accountCall("switch", "Switched", kind.Attr{Name: "region"}, kind.Attr{Name: "planned", Type: kind.Bool})
 	out.doc = "Promotes all standbys of an account in one region, also while its home is unreachable. " +
-		"**Without `planned`, messages that a standby has not copied stay behind** until the account returns. After a failure, invoke it again."
+		"An unreachable stream keeps what its standby had not copied until the account returns. After a failure, invoke it again."
 	out.attrs["region"] = text(false, "The region of the standbys; default: the one that the account was mirrored to.")
-	out.attrs["planned"] = schema.BoolAttribute{Optional: true, MarkdownDescription: "With true, a stream switches only with all that it has confirmed. Otherwise it goes on where it is, and the action fails."}
+	out.attrs["planned"] = schema.BoolAttribute{Optional: true, MarkdownDescription: "With true, a stream switches only with all that it has confirmed. Otherwise it goes on where it is, and the action fails. With false, it switches even if its standby cannot catch up. Default: true for each stream that answers."}
 	return out
 }
 
@@ -33,7 +33,7 @@ func returnAccount() *call {
 	out := accountCall("return", "Returned", kind.Attr{Name: "republish", Type: kind.Bool})
 	out.doc = "Fails back all streams and buckets of an account, and waits until they serve at home and have current standbys. " +
 		"Messages that the standbys had not copied are kept in side streams, which a warning counts. After a failure, invoke it again."
-	out.attrs["republish"] = schema.BoolAttribute{Optional: true, MarkdownDescription: "With true, the side streams are published again, also those of an earlier return. Those of buckets stay."}
+	out.attrs["republish"] = schema.BoolAttribute{Optional: true, MarkdownDescription: "With true, the side streams are published again, also those of an earlier return. Default: only those of buckets, which get what they have not changed since the switch."}
 	return out
 }
 
@@ -120,7 +120,7 @@ func planWarnings(plan api.Object) string {
 		lines = append(lines, "MQTT sessions and retained messages stay behind.")
 	}
 	if isPositive(plan["uncopied_messages"]) || isPositive(plan["uncopied_redrives"]) {
-		lines = append(lines, fmt.Sprintf("The standbys had not copied everything (messages: %v, redriven jobs: %v). Side streams keep these until a return with republish publishes them again; those of buckets stay.",
+		lines = append(lines, fmt.Sprintf("The standbys had not copied everything (messages: %v, redriven jobs: %v). Side streams keep these until a return with republish publishes them again; by default, only those of buckets are published.",
 			plan["uncopied_messages"], plan["uncopied_redrives"]))
 	}
 	return strings.Join(lines, "\n")

@@ -40,13 +40,13 @@ func mirrorStream() *call {
 func promoteMirror() *call {
 	return &call{
 		name: "promote_mirror",
-		doc: "Lets a mirror take the place of its origin, also while the origin's region is unreachable. **What it has not copied stays in the origin only**; a warning says so. " +
+		doc: "Lets a mirror take the place of its origin, also while the origin's region is unreachable. An unreachable origin keeps what the mirror had not copied; a warning says so. " +
 			"If the mirror is a `penstock_stream`, replace its `mirror` by `subjects` afterwards.",
 		attrs: map[string]schema.Attribute{
 			"account":  ofAccount(),
 			"stream":   text(true, "Name of the mirror."),
 			"subjects": schema.ListAttribute{Optional: true, ElementType: types.StringType, MarkdownDescription: "Its subjects from now on; default: those of the origin."},
-			"planned":  schema.BoolAttribute{Optional: true, MarkdownDescription: "With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the action fails, and the origin goes on."},
+			"planned":  schema.BoolAttribute{Optional: true, MarkdownDescription: "With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the action fails, and the origin goes on. With false, it is promoted even if it cannot catch up. Default: nothing stays behind while the origin answers."},
 		},
 		request: func(config kind.Values) (string, api.Object, error) {
 			path, err := engine.Expand("/v1/accounts/{account}/streams/{stream}/actions/promote", config)

@@ -57,6 +57,7 @@ test('a promotion without its origin says how old its state is, and the lag foll
 
   region('kill', 'west');
   await storeInAll('east', 'left behind');
+  await store(urlOf('east'), who.creds, '$KV.settings.late', 'left behind');
   region('kill', 'east');
   region('start', 'west');
   await until('/streams', { missing_regions: ['east'] });
@@ -89,14 +90,14 @@ test('failing back is one action, keeps what only the old origin has, and leaves
   for (const stream of ['QUEUE', 'KV_settings'])
     expect(await post(`/streams/${stream}/actions/fail-back`)).toMatchObject({
       kept_from_seq: '2',
-      uncopied_messages: '1',
+      uncopied_messages: stream === 'QUEUE' ? '1' : '2',
     });
   await expect(post('/streams/KV_settings/actions/fail-back')).rejects.toThrow(/state_conflict/);
   await until('/operations', { data: STREAMS.map(() => ({ kind: 'stream.fail_back', state: 'succeeded' })) });
 
   const { data } = await get<{ data: { name: string }[] }>('/streams');
   const sides = data.filter(({ name }) => name.startsWith('UNCOPIED_') && name !== LEFT_OVER);
-  expect(sides).toMatchObject(STREAMS.map(() => ({ state: { messages: '1' } })));
+  expect(sides).toMatchObject(['2', '1', '1'].map((messages) => ({ state: { messages } })));
   for (const { name } of sides) expect(await who.must('stream', 'get', name, '2')).toContain('left behind');
 
   await storeInAll('east', 'back');
@@ -118,7 +119,12 @@ test('what was kept aside is published again with one action', async () => {
   await untilSucceeded(operation);
   expect(await get(AUTOSCALED)).toMatchObject({ lag_messages: '5' });
   expect(await streamNames('UNCOPIED_QUEUE_')).toEqual([]);
-  await expect(post('/streams/KV_settings/actions/republish-uncopied')).rejects.toThrow(/overwrite/);
+
+  const bucket = await post<{ operation: { id: string } }>('/streams/KV_settings/actions/republish-uncopied');
+  await untilSucceeded(bucket.operation);
+  expect(await get('/kv/settings/entries/key')).toMatchObject({ value: 'back' });
+  expect(await get('/kv/settings/entries/late')).toMatchObject({ value: 'left behind' });
+  expect(await streamNames('UNCOPIED_KV_settings_')).toEqual([]);
 });
 
 test('a script of release 0.5 may delete the standby and mirror again', async () => {
@@ -151,7 +157,7 @@ test('an origin that was created again keeps its messages under the sequences th
   await who.must('stream', 'rm', 'AGAIN', '--force');
   await create();
   await store(urlOf('east'), who.creds, 'AGAIN', 'only here');
-  await post('/streams/AGAIN_WEST/actions/promote');
+  await post('/streams/AGAIN_WEST/actions/promote', { planned: false });
   await until('/streams/AGAIN', { superseded_by: { stream: 'AGAIN_WEST' } });
 
   const begun = await post<{ side_stream: string; operation: { id: string } }>('/streams/AGAIN/actions/fail-back');

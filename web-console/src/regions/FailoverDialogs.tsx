@@ -113,7 +113,7 @@ export function SwitchDialog({ status, onClose }: Props): React.ReactElement {
   const planned = !outage && !anyway;
   return (
     <PlanDialog
-      request={{ action: 'switch', body: { region, planned } }}
+      request={{ action: 'switch', body: { region, ...(planned || anyway ? { planned } : {}) } }}
       act={`Switch to ${region}`}
       lead={`The standbys in ${region} take over the names, subjects and consumers of their streams. Clients need that region’s URLs, and no restart.`}
       confirmWith={planned ? undefined : region}
@@ -124,14 +124,13 @@ export function SwitchDialog({ status, onClose }: Props): React.ReactElement {
         <Note tone="fault" title="Unreachable streams continue from their last copy.">
           Later messages are missing until you return and publish them again. Jobs that were finished since run again.
         </Note>
-      ) : (
-        <CheckField
-          text="Switch even if a standby cannot catch up"
-          help="Otherwise such a stream goes on where it is, and nothing is lost."
-          checked={anyway}
-          onChange={setAnyway}
-        />
-      )}
+      ) : null}
+      <CheckField
+        text="Switch even if a standby cannot catch up"
+        help="Otherwise a stream that answers goes on where it is, and nothing of it stays behind."
+        checked={anyway}
+        onChange={setAnyway}
+      />
     </PlanDialog>
   );
 }
@@ -141,14 +140,14 @@ export function ReturnDialog({ status, onClose }: Props): React.ReactElement {
   const [republish, setRepublish] = useState(!denied && unfinished(status, 'return')?.republish === true);
   return (
     <PlanDialog
-      request={{ action: 'return', body: { republish } }}
+      request={{ action: 'return', body: republish ? { republish } : {} }}
       act={`Return to ${status.home_region}`}
       lead="Each stream serves at home again, and ends with a standby. Clients go on meanwhile, apart from a short pause."
       onClose={onClose}
     >
       <CheckField
         text="Publish again what is kept aside"
-        help="Otherwise those messages wait in side streams, where you can check them first."
+        help="Otherwise only buckets get theirs. Those of streams wait in side streams, where you can check them first."
         fixed={denied ?? undefined}
         checked={republish}
         onChange={setRepublish}
@@ -163,7 +162,7 @@ export function RepublishDialog({ onClose }: Props): React.ReactElement {
     <PlanDialog
       request={{ action: 'return', body: { republish: true } }}
       act="Publish again"
-      lead="All consumers of these streams get the messages as new ones. Each side stream is deleted once it is empty."
+      lead="Streams get the messages as new ones, and buckets get what they have not changed since. Each side stream is deleted once it is empty."
       onClose={onClose}
     />
   );

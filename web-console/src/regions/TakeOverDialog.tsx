@@ -41,7 +41,8 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
   const origin = useMirrorOrigin(mirror);
   const takeOver = useTakeOver(mirror);
   const [anyway, setAnyway] = useState(false);
-  const canPlan = mirror.failover?.exact === true && (origin.data?.state ?? 'reachable') === 'reachable';
+  const answers = (origin.data?.state ?? 'reachable') === 'reachable';
+  const planned = anyway ? false : (answers && mirror.failover?.exact === true) || undefined;
   return (
     <DangerDialog
       opened
@@ -51,7 +52,7 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
       impact={impactOf(origin.data)}
       consequence={`${mirror.failover ? WITH_FAILOVER : WITHOUT_FAILOVER} The origin keeps its messages and takes no more. A promotion cannot be undone.`}
       onConfirm={async () => {
-        const left = (await takeOver.mutateAsync({ subjects, planned: canPlan && !anyway })).origin;
+        const left = (await takeOver.mutateAsync({ subjects, planned })).origin;
         const behind = left?.state === 'reachable' ? left.warning : null;
         noteDone([`Mirror ${mirror.name} promoted.`, behind].filter(Boolean).join(' '));
       }}
@@ -77,7 +78,7 @@ export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: (
           <SubjectInput id={id} describedBy={described} subjects={subjects} wrong={false} onChange={setSubjects} />
         )}
       </Field>
-      {canPlan ? (
+      {answers ? (
         <CheckField
           text="Promote even if the mirror cannot catch up"
           help="Otherwise the promotion is aborted, and the origin goes on."

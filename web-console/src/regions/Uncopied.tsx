@@ -41,13 +41,8 @@ function SideStreams({ stream, sides }: { stream: Stream; sides: readonly Stream
   );
   return (
     <>
-      <Note
-        tone="watch"
-        title={`Failing back has kept ${messages} aside.`}
-        actions={keepsBucket(stream) ? null : publish}
-      >
-        {keepsBucket(stream) ? 'Take what you need from the side stream, and delete it.' : running}{' '}
-        {latest?.steps[0]?.error}
+      <Note tone="watch" title={`Failing back has kept ${messages} aside.`} actions={publish}>
+        {running} {latest?.steps[0]?.error}
         <StreamLinks account={stream.account_id} names={sides.map(({ name }) => name)} />
       </Note>
       {asked ? (
@@ -60,8 +55,10 @@ function SideStreams({ stream, sides }: { stream: Stream; sides: readonly Stream
           onSubmit={() => republish.mutate(undefined, { onSuccess: close })}
         >
           <p>
-            This publishes {messages} to {stream.name}, as new for all its consumers. Each side stream is deleted once
-            it is empty.
+            {keepsBucket(stream)
+              ? `${stream.name} gets the keys or objects that it has not changed since the promotion.`
+              : `This publishes ${messages} to ${stream.name}.`}{' '}
+            Each side stream is deleted once it is empty.
           </p>
         </FormDialog>
       ) : null}

@@ -48,7 +48,7 @@ it('offers only the switch during an outage, and asks for the region’s name', 
   await expectBlocked('Switch to west');
   await fill('Type west to go on', 'west');
   await submit('Switch to west');
-  await expectSent(api, `${ACTIONS}/switch`, { region: 'west', planned: false });
+  await expectSent(api, `${ACTIONS}/switch`, { region: 'west' });
 });
 
 it('sends nothing until the dry run has passed', async () => {
@@ -81,7 +81,7 @@ it('publishes again only on request, and never returns streams by doing so', asy
   await expectBlocked('Publish again');
   await press('Return');
   await submit('Return to east');
-  await expectSent(api, `${ACTIONS}/return`, { republish: false });
+  await expectSent(api, `${ACTIONS}/return`, {});
 });
 
 it('publishes the side streams of an account that is at home', async () => {
@@ -93,11 +93,14 @@ it('publishes the side streams of an account that is at home', async () => {
 });
 
 it('asks for the region’s name before it leaves messages behind by choice', async () => {
-  open();
+  const { api } = open();
   await press('Switch');
   await tick(/Switch even if/);
   await see('Age of the oldest copy');
   await expectBlocked('Switch to west');
+  await fill('Type west to go on', 'west');
+  await submit('Switch to west');
+  await expectSent(api, `${ACTIONS}/switch`, { region: 'west', planned: false });
 });
 
 it('does not call an account safe while a stream without a standby serves nobody', async () => {

@@ -14,8 +14,8 @@ export type Operation = Schemas['Operation'];
 /** One of the account's three actions, with its body. */
 export type FailoverRequest =
   | { action: 'mirror'; body: { region: string } }
-  | { action: 'switch'; body: { region: string; planned: boolean } }
-  | { action: 'return'; body: { republish: boolean } };
+  | { action: 'switch'; body: { region: string; planned?: boolean } }
+  | { action: 'return'; body: { republish?: boolean } };
 export type FailoverAction = FailoverRequest['action'];
 
 const ACCOUNT = '/v1/accounts/{account}';

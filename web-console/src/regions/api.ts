@@ -91,11 +91,11 @@ export function useMirrorOrigin(mirror: Stream) {
 export function useTakeOver(mirror: Stream) {
   return useWrite({
     changes: STREAMS,
-    send: async ({ subjects, planned }: { subjects: string[]; planned: boolean }, header) =>
+    send: async ({ subjects, planned }: { subjects: string[]; planned: boolean | undefined }, header) =>
       body(
         await api.POST(`${MIRROR_PATH}/actions/promote`, {
           params: { path: mirrorPathOf(mirror), header },
-          body: { ...(subjects.length ? { subjects } : {}), ...(planned ? { planned } : {}) },
+          body: { ...(subjects.length ? { subjects } : {}), ...(planned === undefined ? {} : { planned }) },
         }),
       ),
   });

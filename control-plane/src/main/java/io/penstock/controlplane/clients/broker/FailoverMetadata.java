@@ -18,6 +18,9 @@ public final class FailoverMetadata {
     /** On the mirror of a bucket: the bucket's first stream, whose name is in the stored subjects. */
     public static final String BUCKET_STREAM = "penstock.bucket_stream";
 
+    /** On a side stream: the identity of the stream whose messages it keeps. */
+    public static final String UNCOPIED_FROM = "penstock.uncopied_from";
+
     private static final String FORMER_NAMES = "penstock.former_names";
     private static final String ORIGIN_PROMOTION = "penstock.origin_promotion";
     private static final String SKIPPED = "penstock.skipped_sequences";
@@ -48,6 +51,7 @@ public final class FailoverMetadata {
             ORIGIN_PROMOTION,
             "penstock.demoted",
             "penstock.superseded",
+            UNCOPIED_FROM,
             BUCKET_STREAM);
 
     private FailoverMetadata() {}

@@ -52,14 +52,16 @@ public class AccountFailoverResource {
             @Doc("Default: the region that the account is mirrored to.")
             String region,
 
-            @Doc("With true, a stream switches only with all that its origin has confirmed. Default: false.")
+            @Doc(
+                    "With true, a stream switches only with all that its origin has confirmed. With false, also if its standby cannot catch up. "
+                            + "Default: true for each stream whose origin answers.")
             Boolean planned) {}
 
     /** As in the API document. */
     @Schema(input = true)
     public record AccountReturnRequest(
             @Doc("Whether side streams are published again, where `republishUncopied` would do that. "
-                    + "Needs `messages:read` and `messages:write` too. Default: false.")
+                    + "Needs `messages:read` and `messages:write` too. Default: only those of buckets.")
             Boolean republish) {}
 
     @GET
@@ -111,15 +113,15 @@ public class AccountFailoverResource {
     @Endpoint(
             id = "switchAccount",
             summary = "Promote all standbys in a region",
-            description = "It works while the other regions are unreachable, unless it is `planned`. "
-                    + "Without `planned` it ends a running return and all failbacks." + COMMON,
+            description = "It works while the other regions are unreachable, unless `planned` is true. "
+                    + "Unless `planned` is true, it ends a running return and all failbacks." + COMMON,
             dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 202, dryRun = "FailoverPlan")
     public RestResponse<FailoverPlan> switchTo(
             @PathParam("account") String account, @Doc(optional = true) Body<AccountSwitchRequest> body) {
         AccountSwitchRequest form = body.read();
-        return run(account, AccountJob.Action.SWITCH, form.region(), Boolean.TRUE.equals(form.planned()), false, body);
+        return run(account, AccountJob.Action.SWITCH, form.region(), form.planned(), false, body);
     }
 
     @POST
@@ -136,12 +138,11 @@ public class AccountFailoverResource {
     @Returns(status = 202, dryRun = "FailoverPlan")
     public RestResponse<FailoverPlan> returnHome(
             @PathParam("account") String account, @Doc(optional = true) Body<AccountReturnRequest> body) {
-        boolean republish = Boolean.TRUE.equals(body.read().republish());
-        return run(account, AccountJob.Action.RETURN, null, false, republish, body);
+        return run(account, AccountJob.Action.RETURN, null, false, body.read().republish(), body);
     }
 
     private RestResponse<FailoverPlan> run(
-            String account, AccountJob.Action action, String region, boolean planned, boolean republish, Body<?> body) {
+            String account, AccountJob.Action action, String region, Boolean planned, Boolean republish, Body<?> body) {
         AccountJob asked = new AccountJob(action, region, planned, republish, 0, Map.of());
         return commands.staged(() -> failovers.begin(account, asked))
                 .plan(() -> failovers.check(account, asked))

@@ -237,7 +237,7 @@ class AccountFailoverTask implements DueHandler {
                 .filter(step -> !job.waitsFor(step.name(), moving))
                 .toList();
         boolean cycle = free.isEmpty() && running == 0;
-        int most = job.action() == AccountJob.Action.SWITCH && !job.planned() ? MAX_SWITCHING : MAX_COPYING;
+        int most = job.action() == AccountJob.Action.SWITCH && !job.mustPlan() ? MAX_SWITCHING : MAX_COPYING;
         return (cycle ? queued : free)
                 .stream().limit(Math.max(0, most - running)).toList();
     }
@@ -248,7 +248,9 @@ class AccountFailoverTask implements DueHandler {
             Optional<Operations.View> own =
                     run.survey().latestOperation(line).filter(operation -> operation.state() != SUCCEEDED);
             if (own.isPresent()) {
-                return following(step, own.get());
+                return keepsAside(run.job(), own.get())
+                        ? new Step(step.name(), SUCCEEDED, null)
+                        : following(step, own.get());
             }
         }
         return switch (Moves.next(run.job(), run.survey().streams(), line)) {
@@ -292,9 +294,10 @@ class AccountFailoverTask implements DueHandler {
         };
     }
 
-    private void promote(String org, Move.Promote move, boolean planned) {
+    private void promote(String org, Move.Promote move, Boolean asked) {
+        boolean planned = asked == null ? move.origin().state() == Origin.State.REACHABLE : asked;
         Supplier<StreamInfo> promotion =
-                () -> promotions.promote(move.standby(), new PromotionRequest(null, planned), move.origin());
+                () -> promotions.promote(move.standby(), new PromotionRequest(null, asked), move.origin());
         // A standby that reports an error will not catch up in a second attempt.
         int attempts = planned && move.standby().info().failoverError().isEmpty() ? MAX_PLANNED_ATTEMPTS : 1;
         for (int attempt = 1; ; attempt++) {
@@ -309,6 +312,11 @@ class AccountFailoverTask implements DueHandler {
                 }
             }
         }
+    }
+
+    /** A return that was not asked to publish succeeds although a bucket's side stream stays. The status lists that. */
+    private static boolean keepsAside(AccountJob job, Operations.View operation) {
+        return !job.republishesAll() && operation.kind().equals(RepublishTask.KIND) && operation.state() == FAILED;
     }
 
     /** The step of a stream that an operation of its own works on, or has failed for. */

@@ -95,7 +95,8 @@ class AccountFailovers {
                 stored.latest().map(Latest::operation).orElse(null),
                 stored.latest()
                         .map(Latest::job)
-                        .map(job -> new AccountFailover.FailoverRequest(job.region(), job.planned(), job.republish()))
+                        .map(job ->
+                                new AccountFailover.FailoverRequest(job.region(), job.mustPlan(), job.republishesAll()))
                         .orElse(null));
     }
 
@@ -140,7 +141,7 @@ class AccountFailovers {
                     }
                     Operations.View operation = start(scope, account, plan);
                     Map<String, Object> details = new HashMap<>(Map.of(
-                            "operation", operation.id(), "planned", job.planned(), "republish", job.republish()));
+                            "operation", operation.id(), "planned", job.mustPlan(), "republish", job.republishesAll()));
                     Optional.ofNullable(job.region()).ifPresent(region -> details.put("region", region));
                     return Outcome.of(FailoverPlan.of(job.region(), plan.parts(), null, operation))
                             .audited(job.action().kind() + "_started", operation.target(), details);
@@ -171,7 +172,7 @@ class AccountFailovers {
         if (running.isPresent() && continued.isEmpty()) {
             operations.end(scope, running.get().operation().id(), replaced);
         }
-        if (job.action() == AccountJob.Action.SWITCH && !job.planned()) {
+        if (job.action() == AccountJob.Action.SWITCH && !job.mustPlan()) {
             // They would take their streams back as soon as the lost region answers again.
             operations.since(scope, account, job.calledAt()).stream()
                     .filter(one -> one.kind().equals(FailbackTask.KIND) && one.state() == WAITING)

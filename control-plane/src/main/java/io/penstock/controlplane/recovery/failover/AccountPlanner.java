@@ -65,7 +65,7 @@ class AccountPlanner {
     Planned plan(String account, AccountJob asked, boolean dryRun) {
         record Known(String org, String region) {}
         Known known = access.require(account, (scope, row) -> {
-            if (asked.republish()) {
+            if (asked.republishesAll()) {
                 scope.require(Permission.MESSAGES_READ).require(Permission.MESSAGES_WRITE);
             }
             return new Known(scope.orgId(), region(asked, row));
@@ -147,7 +147,7 @@ class AccountPlanner {
 
     private void requireFit(String account, AccountJob job, List<FailoverPlan.Part> parts) {
         for (FailoverPlan.Part part : parts) {
-            if (job.planned()
+            if (job.mustPlan()
                     && part.move() instanceof Move.Promote promote
                     && promote.origin().state() == Origin.State.UNREACHABLE) {
                 throw ProblemException.of(

@@ -110,13 +110,7 @@ record FailoverPlan(
             if (back.old().filter(old -> old.info().hasStoppedCopying()).isPresent()) {
                 return StreamLine.adviceFor(back.old().get().info());
             }
-            String home = back.home().name();
-            String lost = lostConsumers(home);
-            if (!back.live().deletionProtection() || back.home().hasProtection()) {
-                return lost;
-            }
-            return (lost == null ? "" : lost + " ") + back.live().name() + " has deletion protection, and " + home
-                    + " has not. Turn it on for " + home + " after the return if you want it.";
+            return lostConsumers(back.home().name());
         }
 
         /** Null for none. */

@@ -80,7 +80,7 @@ public class FailoverResource {
             List<@NotBlank String> subjects,
 
             @Doc(
-                    "With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the answer is 409, and the origin goes on. Default: false.")
+                    "With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the answer is 409, and the origin goes on. With false, what a mirror cannot copy within 2 s stays behind. Default: nothing stays behind while the origin answers.")
             Boolean planned) {}
 
     @Schema(description = "What failing back does.")
@@ -233,7 +233,7 @@ public class FailoverResource {
             summary = "Publish what failing back has kept aside",
             description =
                     "Publishes the messages of the stream's side streams to it, oldest first, and deletes each side stream once it is empty. "
-                            + "A refused message stays, and fails the operation when the others are done. Buckets, and streams that keep only the last messages of a subject, get 409. "
+                            + "A refused message stays, and fails the operation when the others are done. A bucket gets the keys and objects that it has not changed since the promotion. "
                             + "Needs `messages:read` and `streams:write` too.",
             dryRun = true,
             parameters = "IdemKey")

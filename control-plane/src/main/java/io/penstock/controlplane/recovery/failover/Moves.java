@@ -15,8 +15,9 @@ final class Moves {
     static Move next(AccountJob job, AccountStreams streams, StreamLine line) {
         return switch (job.action()) {
             case MIRROR -> waitForAll(streams, line).orElseGet(() -> mirror(streams, line, job.region()));
-            case SWITCH -> promote(streams, line, job.region(), job.planned());
-            case RETURN -> waitForAll(streams, line).orElseGet(() -> bringHome(streams, line, job.republish()));
+            case SWITCH -> promote(streams, line, job.region(), job.mustPlan());
+            case RETURN ->
+                waitForAll(streams, line).orElseGet(() -> bringHome(streams, line, job.republishes(line.name())));
         };
     }
 

@@ -63,8 +63,7 @@ record Origin(
                 ? null
                 : "The mirror is " + messages(lag) + " behind " + name
                         + ". The origin stops taking messages first, and the mirror gets 2 s to catch up."
-                        + " If it does not, a planned promotion is aborted, and any other leaves the rest in " + name
-                        + ".";
+                        + " If it does not, the promotion is aborted, unless planned is false.";
         if (mirror.failoverError().isPresent()) {
             warning = "The mirror reports: " + mirror.failoverError().get() + "."
                     + (warning == null ? "" : " " + warning);

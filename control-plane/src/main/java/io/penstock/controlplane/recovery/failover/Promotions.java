@@ -148,8 +148,8 @@ class Promotions {
                     "The service has one region. Promote the mirror with a PATCH that sets mirror to null.");
         }
         ObjectNode body = JsonNodeFactory.instance.objectNode();
-        if (Boolean.TRUE.equals(form.planned())) {
-            body.put("planned", true);
+        if (form.planned() != null) {
+            body.put("planned", form.planned());
         }
         if (form.subjects() != null) {
             form.subjects().forEach(body.putArray("subjects")::add);

@@ -96,11 +96,6 @@ class Republications {
         String reason = null;
         if (stream.isSuperseded() || stream.isMirror()) {
             reason = "The stream takes no messages. Name the live stream.";
-        } else if (StreamKind.of(stream.name()) != StreamKind.STREAM
-                || (stream.maxMsgsPerSubject() > 0
-                        && !stream.config().path("discard_new_per_subject").asBoolean())) {
-            reason =
-                    "Old messages would overwrite newer ones of their key or subject. Take what you need from the side stream, and delete it.";
         } else if (stream.subjects().isEmpty()) {
             reason =
                     "The stream has no subjects to publish to. Take what you need from the side stream, and delete it.";

@@ -7,9 +7,9 @@ import static io.penstock.controlplane.tenants.operation.OperationState.WAITING;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.task.DueHandler;
@@ -31,6 +31,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -49,12 +51,15 @@ public class RepublishTask implements DueHandler {
     /** A run gives up its turn after this time. */
     private static final Duration SLICE = Duration.ofSeconds(1);
 
+    private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
     private static final Duration LONGEST = Duration.ofHours(24);
     /** A source that was created again has later messages under the same sequences. */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofSeconds(1);
 
     private static final int MAX_REASON_CHARS = 300;
+    /** A client has written the subject since it was read, so the message is compared again. */
+    private static final Set<Integer> SUBJECT_CHANGED = Set.of(10071, 10164);
 
     private final JetStream jetStream;
     private final StreamAccess access;
@@ -92,6 +97,15 @@ public class RepublishTask implements DueHandler {
         private long nextSeq;
         private long refused;
         private String reason = "";
+        private SideJobs jobs = new SideJobs();
+        private SideObjects.Versions versions = new SideObjects.Versions();
+
+        void begin(String nextSide) {
+            side = nextSide;
+            nextSeq = 1;
+            jobs = new SideJobs();
+            versions = new SideObjects.Versions();
+        }
 
         void refuse(long sequence, String why) {
             if (refused++ == 0) {
@@ -141,7 +155,8 @@ public class RepublishTask implements DueHandler {
         tenancy.runAs(task.orgId(), scope -> {
             if (operations.report(scope, operation.id(), outcome).state() == WAITING) {
                 operations.store(scope, operation.id(), StoredRequests.write(progress));
-                Instant next = clock.instant().plus(outcome.error() == null ? Duration.ZERO : AFTER_FAILURE);
+                Duration pause = progress.jobs.isWaiting() ? POLL : Duration.ZERO;
+                Instant next = clock.instant().plus(outcome.error() == null ? pause : AFTER_FAILURE);
                 due.add(scope, TASK, operation.id(), task.accountId(), next);
             }
             return null;
@@ -170,51 +185,66 @@ public class RepublishTask implements DueHandler {
         }
     }
 
-    /** False if the time ran out first. */
+    /** False if the time ran out first, or a redrive must end first. */
     private boolean drain(DueTasks.Task task, StreamInfo side, Found live, Progress progress, Instant end) {
         String account = task.accountId();
         if (!side.name().equals(progress.side)) {
-            progress.side = side.name();
-            progress.nextSeq = 1;
+            progress.begin(side.name());
         }
         sides.endCopying(account, side);
         List<SubjectMapping> mappings = sides.mappings(task);
+        Consumer<Messaging.Outgoing> store = message -> sides.store(account, message, mappings);
+        SideValues values = new SideValues(jetStream, live, side, clock.instant(), store);
+        SideObjects objects = new SideObjects(jetStream, live, side.name(), values, progress.versions);
+        Consumer<RawMessage> publisher = message -> {
+            if (StreamKind.of(live.name()) == StreamKind.OBJECT_BUCKET) {
+                objects.publish(message);
+            } else if (SideValues.keepsLastValues(live.info()) && !SideForm.isJob(message)) {
+                values.publish(message);
+            } else if (!SideForm.isMarker(message)) {
+                store.accept(SideForm.republished(message, live, SideForm.identityOfOrigin(side)));
+            }
+        };
+        if (progress.jobs.stillWaits(jetStream, live)) {
+            return false;
+        }
         do {
             Optional<JsonNode> next = jetStream.message(account, side.name(), FailbackPlan.next(progress.nextSeq));
-            if (next.isEmpty()) {
+            if (next.isPresent()) {
+                move(task.orgId(), RawMessage.of(next.get()), live, publisher, progress);
+            } else if (!objects.purgeReplaced()) {
                 if (jetStream.stream(account, side.name()).messages() == 0) {
                     setup.remove(task.orgId(), account, side.name());
                 }
                 return true;
             }
-            RawMessage message = RawMessage.of(next.get());
-            if (publish(task.orgId(), message, live, mappings, progress)) {
-                ObjectNode removal = JsonNodeFactory.instance
-                        .objectNode()
-                        .put("seq", message.seq())
-                        .put("no_erase", true);
-                var _ = JetStream.ifThere(() -> jetStream.call(account, "STREAM.MSG.DELETE." + side.name(), removal));
-            }
-            progress.nextSeq = message.seq() + 1;
-        } while (clock.instant().isBefore(end));
+        } while (!progress.jobs.isWaiting() && clock.instant().isBefore(end));
         return false;
     }
 
-    /** Whether the side stream needs the message no longer. */
-    private boolean publish(
-            String org, RawMessage message, Found live, List<SubjectMapping> mappings, Progress progress) {
+    /** Goes on behind the message, unless it waits for a redrive. */
+    private void move(String org, RawMessage message, Found live, Consumer<RawMessage> publisher, Progress progress) {
         try {
-            if (!SideForm.isMarker(message) && !isInSource(org, message, live)) {
-                sides.store(live.account(), SideForm.republished(message, live), mappings);
+            Optional<String> consumer = SideForm.consumerOf(message);
+            if (consumer.isPresent() && progress.jobs.redrive(jetStream, live, progress.side, consumer.get())) {
+                return;
             }
-            return true;
+            if (!isInSource(org, message, live)) {
+                publisher.accept(message);
+            }
+            ObjectNode removal = FailbackPlan.at(message.seq()).put("no_erase", true);
+            var _ = JetStream.ifThere(
+                    () -> jetStream.call(live.account(), "STREAM.MSG.DELETE." + progress.side, removal));
         } catch (ProblemException refused) {
             if (refused.code() == ErrorCode.UNAVAILABLE || refused.code() == ErrorCode.BROKER_TIMEOUT) {
                 throw refused;
             }
+            if (refused.params().get("err_code") instanceof Integer code && SUBJECT_CHANGED.contains(code)) {
+                return;
+            }
             progress.refuse(message.seq(), refused.getMessage());
-            return false;
         }
+        progress.nextSeq = message.seq() + 1;
     }
 
     /** The live stream reads such a message by itself, at the latest when the source's own side stream is published. */

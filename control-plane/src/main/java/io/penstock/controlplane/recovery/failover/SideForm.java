@@ -3,12 +3,15 @@ package io.penstock.controlplane.recovery.failover;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.text.FirstStored;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +38,7 @@ final class SideForm {
     private static final String SUBJECTS = "$PENSTOCK.uncopied.";
     private static final String JOB_SUBJECT = "Penstock-Uncopied-Subject";
     private static final String JOB_CONSUMER = "Penstock-Uncopied-Consumer";
+    private static final String LETTER = "Penstock-Dead-";
     private static final String EXPECTED_STREAM = "Nats-Expected-Stream";
     private static final String SOURCE = "Nats-Stream-Source";
     private static final Pattern SOURCE_FORM = Pattern.compile("([^ ]+) ([0-9]{1,18})( .*)?", Pattern.DOTALL);
@@ -81,6 +85,9 @@ final class SideForm {
         if (uncopied.messages() == 0) {
             return withoutMirror(config);
         }
+        if (!uncopied.identity().isEmpty()) {
+            config.putObject("metadata").put(FailoverMetadata.UNCOPIED_FROM, uncopied.identity());
+        }
         // Without the region's prefix the name leads to the live stream.
         config.putObject("mirror")
                 .put("name", old.name())
@@ -112,12 +119,42 @@ final class SideForm {
         headers.keySet().removeIf(name -> name.regionMatches(true, 0, "Nats-", 0, "Nats-".length()));
         headers.put(JOB_SUBJECT, List.of(job.path("subject").asText()));
         headers.put(JOB_CONSUMER, List.of(job.path("consumer").asText()));
+        if (job.has("seq")) {
+            // As a dead letter it can be redriven.
+            Map.of("Stream", "stream", "Consumer", "consumer", "Subject", "subject", "Sequence", "seq")
+                    .forEach((header, field) ->
+                            headers.put(LETTER + header, List.of(job.path(field).asText())));
+        }
         headers.put(EXPECTED_STREAM, List.of(side));
         UUID id = UUID.nameUUIDFromBytes(job.path("id").asText().getBytes(StandardCharsets.UTF_8));
         return new Messaging.Outgoing(
                 SUBJECTS + side + "." + id,
                 headers,
                 Base64.getDecoder().decode(job.path("data").asText("")));
+    }
+
+    static boolean isJob(RawMessage message) {
+        return message.subject().startsWith(SUBJECTS)
+                && header(message, JOB_SUBJECT).isPresent();
+    }
+
+    /** The consumer to which a job can be redriven; empty for any other message. */
+    static Optional<String> consumerOf(RawMessage message) {
+        return isJob(message) ? header(message, LETTER + "Consumer") : Optional.empty();
+    }
+
+    static Optional<String> header(RawMessage message, String name) {
+        return Messages.headers(message.headers()).getOrDefault(name, List.of()).stream()
+                .findFirst();
+    }
+
+    /** Where the superseded stream had a message of its side stream. A side stream keeps sequences and times. */
+    static FirstStored firstStored(String identity, RawMessage message) {
+        return new FirstStored(identity, message.seq(), GoTime.nanos(message.time()));
+    }
+
+    static String identityOfOrigin(StreamInfo side) {
+        return side.metadata().path(FailoverMetadata.UNCOPIED_FROM).asText(FirstStored.NO_STREAM);
     }
 
     /** Whether the broker stored the message in the place of an expired one. It is no job. */
@@ -143,12 +180,20 @@ final class SideForm {
     /**
      * A message of a side stream as it is published to the live one. Its id is the same in every attempt. Throws 422 for a
      * message that the stream would not store as it was.
+     *
+     * @param identity of the stream that first stored it; mirrors and sources skip what they have copied from that one
      */
-    static Messaging.Outgoing republished(RawMessage message, Found live) {
+    static Messaging.Outgoing republished(RawMessage message, Found live, String identity) {
         Map<String, List<String>> headers = headers(message.headers());
-        boolean job = message.subject().startsWith(SUBJECTS) && headers.containsKey(JOB_SUBJECT);
+        boolean job = isJob(message);
         String subject = job ? headers.remove(JOB_SUBJECT).getFirst() : message.subject();
         headers.remove(JOB_CONSUMER);
+        if (job) {
+            headers.keySet().removeIf(name -> name.startsWith(LETTER));
+        } else {
+            headers.put(
+                    FirstStored.HEADER, List.of(firstStored(identity, message).value()));
+        }
         if (headers.containsKey(SOURCE)) {
             throw refused("It came from a source, where it was not found. " + live.name() + " may have read it too.");
         }

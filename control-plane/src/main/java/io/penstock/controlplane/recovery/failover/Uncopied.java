@@ -6,8 +6,9 @@ package io.penstock.controlplane.recovery.failover;
  * @param firstSeq the first such message, or the sequence behind the stream's last one
  * @param jobs redriven jobs, which only the state of a consumer holds
  * @param inPlace whether the broker can make the stream its successor's standby without a new copy
+ * @param identity by which mirrors and sources know the superseded stream; empty if the broker does not say
  */
-record Uncopied(long firstSeq, long messages, long jobs, boolean inPlace) {
+record Uncopied(long firstSeq, long messages, long jobs, boolean inPlace, String identity) {
     boolean isNothing() {
         return messages == 0 && jobs == 0;
     }

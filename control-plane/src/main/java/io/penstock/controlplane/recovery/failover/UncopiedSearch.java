@@ -26,7 +26,8 @@ class UncopiedSearch {
                 messages == 0 ? old.lastSeq() + 1 : found.path("first_seq").asLong(),
                 messages,
                 found.path("total").asLong(),
-                found.path("in_place").asBoolean());
+                found.path("in_place").asBoolean(),
+                found.path("identity").asText());
     }
 
     /** The page of uncopied jobs that begins at an offset; empty behind the last one. */

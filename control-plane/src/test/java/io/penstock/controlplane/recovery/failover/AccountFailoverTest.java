@@ -26,6 +26,7 @@ import jakarta.enterprise.inject.spi.CDI;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -406,18 +407,15 @@ class AccountFailoverTest extends TenantWithBroker {
     }
 
     @Test
-    void theDryRunOfAReturnNamesTheConsumersAndTheProtectionThatTheStreamAtHomeWillLack() {
+    void theDryRunOfAReturnNamesTheConsumersThatTheStreamAtHomeWillLack() {
         ok(post("/streams/A/consumers", "name:'late'"));
-        ok(patch("/streams/B", "deletion_protection:false"));
         switchUnplanned();
         broker.config(account, "A_WEST")
                 .withObjectProperty("metadata")
                 .put("penstock.promoted_state_at", "2100-01-01T00:00:00Z");
-        ok(patch("/streams/B_WEST", "deletion_protection:true"));
 
         JsonNode plan = ok(post(RETURN + DRY, "")).body();
         assertThat(plan.at("/streams/0/problem").asText()).contains("will be deleted: late.");
-        assertThat(plan.at("/streams/1/problem").asText()).startsWith("B_WEST has deletion protection, and B has not");
     }
 
     @Test
@@ -476,6 +474,36 @@ class AccountFailoverTest extends TenantWithBroker {
         succeeds(RETURN, "republish:true");
         assertHas(status(), "uncopied_messages:'0',side_streams:[]");
         assertThat(info("A").messages()).isEqualTo(1);
+    }
+
+    @Test
+    void aSwitchLeavesMessagesInAnAnsweringOriginOnlyWithPlannedFalse() {
+        succeeds(MIRROR, WEST);
+        answers.on(
+                "STREAM.PROMOTE.A_WEST",
+                request -> request.body().path("planned").asBoolean(true) ? error(409, 19030, "it is behind") : null);
+        assertHas(ended(post(SWITCH, "")), "state:'failed'");
+        assertThat(regions.promoted()).containsExactly("B_WEST");
+        assertThat(answers.bodies("STREAM.PROMOTE.A_WEST")).hasSize(3);
+
+        answers.forget("STREAM.PROMOTE.A_WEST");
+        succeeds(SWITCH, "planned:false");
+        assertThat(answers.bodies("STREAM.PROMOTE.A_WEST").getLast()).isEqualTo(json("planned:false"));
+    }
+
+    @Test
+    void aReturnPublishesTheSideStreamOfABucketUnlessItIsToldNotTo() {
+        String side = "UNCOPIED_KV_c_20300101000000";
+        ok(post("/streams", "name:'" + side + "',subjects:['$KV.c.>']"));
+        store("$KV.c.theme", "dark", Map.of());
+        broker.config(account, side).setAll(SideForm.withoutMirror(broker.config(account, side)));
+        ok(post("/kv", "name:'c'"));
+
+        succeeds(RETURN, "republish:false");
+        assertHas(status(), "uncopied_messages:'1'");
+        succeeds(RETURN, "");
+        assertHas(status(), "side_streams:[]");
+        assertThat(info("KV_c").messages()).isOne();
     }
 
     @Test

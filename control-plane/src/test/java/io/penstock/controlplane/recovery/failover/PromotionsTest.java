@@ -67,7 +67,7 @@ class PromotionsTest extends TenantWithBroker {
         assertHas(
                 ok(post(PROMOTE + "?dry_run=true", "planned:false")).body(),
                 "origin:{name:'S',state:'reachable',lag:'1'}");
-        assertThat(answers.bodies("STREAM.CHECK_PROMOTE.M")).containsExactly(json(""));
+        assertThat(answers.bodies("STREAM.CHECK_PROMOTE.M")).containsExactly(json("planned:false"));
         assertThat(info("M").isMirror()).isTrue();
     }
 

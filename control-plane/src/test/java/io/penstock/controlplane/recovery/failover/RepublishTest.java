@@ -87,6 +87,7 @@ class RepublishTest extends TenantWithBroker {
         store("s.a", "one", Map.of("Nats-Msg-Id", "own", "Nats-Rollup", "sub", "Penstock-Producer", "p", "X", "y"));
         store("s.gone", "", Map.of("Nats-Marker-Reason", "MaxAge"));
         finishTheFailback();
+        configure(SIDE, "metadata:{'penstock.uncopied_from':'old'}");
         String headers =
                 Base64.getEncoder().encodeToString("NATS/1.0\r\nNats-Msg-Id: 1\r\nX: z\r\n\r\n".getBytes(UTF_8));
         Messaging.Outgoing job =
@@ -101,7 +102,10 @@ class RepublishTest extends TenantWithBroker {
 
         assertThat(info("S").messages()).isEqualTo(2);
         assertThat(answers.requests("s.a").getLast().headers())
-                .isEqualTo(Map.of("Nats-Msg-Id", "own", "X", "y", "Nats-Expected-Stream", "S"));
+                .containsAllEntriesOf(Map.of("Nats-Msg-Id", "own", "X", "y", "Nats-Expected-Stream", "S"))
+                .hasEntrySatisfying(
+                        "Penstock-First-Stored", value -> assertThat(value).startsWith("old 1 "))
+                .hasSize(4);
         TestingAnswers.Request redriven = answers.requests("s.b").getLast();
         assertThat(redriven.payload()).isEqualTo("two");
         assertThat(redriven.headers()).containsOnlyKeys("X", "Nats-Msg-Id", "Nats-Expected-Stream");
@@ -209,17 +213,54 @@ class RepublishTest extends TenantWithBroker {
         assertHas(run(), "state:'succeeded'");
     }
 
+    private void keepJob(String consumer) {
+        String job = "stream:'S',seq:7,consumer:'%s',id:'%1$s/1/1',subject:'s.b',data:'dHdv'".formatted(consumer);
+        assertThat(broker.store(account, SideForm.job(SIDE, json(job)))).isPresent();
+    }
+
+    @Test
+    void aJobIsRedrivenToItsConsumerAndItsSideStreamStaysUntilThatHasEnded() {
+        finishTheFailback();
+        ok(post("/streams/S/consumers", "name:'w'"));
+        keepJob("w");
+        begin();
+        assertHas(run(), "state:'waiting'");
+        assertThat(answers.bodies("CONSUMER.REDRIVE.S.w")).containsExactly(json("all:true,stream:'" + SIDE + "'"));
+
+        bean(JetStream.class).call(account, "STREAM.PURGE." + SIDE, json(""));
+        broker.status(account, "S.w", "{\"redrive\":{\"state\":\"running\"}}");
+        assertHas(run(), "state:'waiting'");
+        broker.status(account, "S.w", "{}");
+        assertHas(run(), "state:'succeeded'");
+        assertThat(info("S").messages()).isZero();
+    }
+
+    @Test
+    void theJobOfADeletedConsumerIsPublishedOnlyToAWorkQueue() throws SQLException {
+        finishTheFailback();
+        keepJob("gone");
+        begin();
+        assertThat(run().path("error").asText()).contains("consumer gone, which is deleted");
+        assertThat(info("S").messages()).isZero();
+
+        configure("S", "retention:'workqueue'");
+        dropTheTask();
+        begin();
+        assertHas(run(), "state:'succeeded'");
+        assertThat(answers.requests("s.b").getLast().headers()).containsOnlyKeys("Nats-Msg-Id", "Nats-Expected-Stream");
+    }
+
     @Test
     void aSubjectIsNotTransformedTwice() {
         StreamInfo live =
                 new StreamInfo(json("config:{name:'S',subjects:['>'],subject_transform:{src:'a.>',dest:'a.x.>'}}"));
         RawMessage message = new RawMessage(1, Instant.EPOCH, "a.x.b", new byte[0], new byte[0]);
-        assertThatThrownBy(() -> SideForm.republished(message, new StreamAccess.Found(account, live, false)))
+        assertThatThrownBy(() -> SideForm.republished(message, new StreamAccess.Found(account, live, false), "old"))
                 .hasMessageContaining("a second time");
     }
 
     @Test
-    void bucketsSupersededStreamsAndOtherTenantsAreRefused() {
+    void supersededStreamsAndOtherTenantsAreRefused() {
         finishTheFailback();
         Tenant stranger = Tenant.signedUp(base, "stranger");
         assertThat(stranger.api()
@@ -227,12 +268,6 @@ class RepublishTest extends TenantWithBroker {
                         .status())
                 .isEqualTo(404);
 
-        ok(post("/kv", "name:'b'"));
-        assertThat(post("/streams/KV_b/actions/republish-uncopied", "").text("detail"))
-                .contains("overwrite");
-        configure("S", "max_msgs_per_subject:1");
-        assertThat(post(REPUBLISH, "").text("detail")).contains("overwrite");
-        configure("S", "max_msgs_per_subject:-1");
         broker.report(account, "S", "superseded_by:{stream:'M'}");
         assertThat(refused(post(REPUBLISH, ""))).isEqualTo("state_conflict");
     }
