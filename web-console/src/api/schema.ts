@@ -142,7 +142,7 @@ export interface paths {
         put?: never;
         /**
          * Promote all standbys in a region
-         * @description It works while the other regions are unreachable, unless it is `planned`. Without `planned` it ends a running return and all failbacks. The operation has a step for each stream. One that fails stops no other, and a second call retries it. While the operation runs, a second call returns the same one.
+         * @description It works while the other regions are unreachable, unless `planned` is true. Unless `planned` is true, it ends a running return and all failbacks. The operation has a step for each stream. One that fails stops no other, and a second call retries it. While the operation runs, a second call returns the same one.
          */
         post: operations["switchAccount"];
         delete?: never;
@@ -2436,7 +2436,7 @@ export interface paths {
         put?: never;
         /**
          * Publish what failing back has kept aside
-         * @description Publishes the messages of the stream's side streams to it, oldest first, and deletes each side stream once it is empty. A refused message stays, and fails the operation when the others are done. Buckets, and streams that keep only the last messages of a subject, get 409. Needs `messages:read` and `streams:write` too.
+         * @description Publishes the messages of the stream's side streams to it, oldest first, and deletes each side stream once it is empty. A refused message stays, and fails the operation when the others are done. A bucket gets the keys and objects that it has not changed since the promotion. Needs `messages:read` and `streams:write` too.
          */
         post: operations["republishUncopied"];
         delete?: never;
@@ -6072,13 +6072,13 @@ export interface components {
             mappings?: components["schemas"]["SubjectMapping"][] | null;
         };
         AccountReturnRequest: {
-            /** @description Whether side streams are published again, where `republishUncopied` would do that. Needs `messages:read` and `messages:write` too. Default: false. */
+            /** @description Whether side streams are published again, where `republishUncopied` would do that. Needs `messages:read` and `messages:write` too. Default: only those of buckets. */
             republish?: boolean;
         };
         AccountSwitchRequest: {
             /** @description Default: the region that the account is mirrored to. */
             region?: string;
-            /** @description With true, a stream switches only with all that its origin has confirmed. Default: false. */
+            /** @description With true, a stream switches only with all that its origin has confirmed. With false, also if its standby cannot catch up. Default: true for each stream whose origin answers. */
             planned?: boolean;
         };
         AccountUsage: {
@@ -10957,7 +10957,7 @@ export interface components {
         PromotionRequest: {
             /** @description Default: those of the origin. */
             subjects?: string[];
-            /** @description With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the answer is 409, and the origin goes on. Default: false. */
+            /** @description With true, a failover mirror is promoted only with all that its origin has confirmed. Otherwise the answer is 409, and the origin goes on. With false, what a mirror cannot copy within 2 s stays behind. Default: nothing stays behind while the origin answers. */
             planned?: boolean;
         };
         ProratedAllowance: {

@@ -75,7 +75,7 @@ class Republications {
     /** In a transaction. Checks no rights. */
     Operations.View start(Scope scope, Found live, Republication plan) {
         requireIdle(scope, live);
-        Operations.View operation = task.start(scope, live.account(), live.name());
+        Operations.View operation = task.start(scope, live);
         audit.success(
                 scope,
                 "stream.republish_started",

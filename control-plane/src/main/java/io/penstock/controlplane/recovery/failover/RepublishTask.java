@@ -44,6 +44,9 @@ public class RepublishTask implements DueHandler {
     /** The kind of the task, whose {@code ref} is the operation's id. */
     public static final String TASK = "republish.run";
 
+    /** The kind of the task for a stream that keeps last values. */
+    static final String VALUES_TASK = "republish.values";
+
     /** The kind of the operation. */
     static final String KIND = "stream.republish_uncopied";
 
@@ -131,13 +134,20 @@ public class RepublishTask implements DueHandler {
     }
 
     /** In the transaction of the request. */
-    Operations.View start(Scope scope, String account, String stream) {
+    Operations.View start(Scope scope, Found live) {
+        String account = live.account();
+        String stream = live.name();
         Operations.View operation =
                 operations.queue(scope, account, KIND, StreamKind.STREAM.path(account, stream), List.of(STEP));
         Progress progress = new Progress();
         progress.stream = stream;
         operations.store(scope, operation.id(), StoredRequests.write(progress));
-        due.add(scope, TASK, operation.id(), account, clock.instant());
+        due.add(
+                scope,
+                SideValues.keepsLastValues(live.info()) ? VALUES_TASK : TASK,
+                operation.id(),
+                account,
+                clock.instant());
         return operation;
     }
 
@@ -157,7 +167,7 @@ public class RepublishTask implements DueHandler {
                 operations.store(scope, operation.id(), StoredRequests.write(progress));
                 Duration pause = progress.jobs.isWaiting() ? POLL : Duration.ZERO;
                 Instant next = clock.instant().plus(outcome.error() == null ? pause : AFTER_FAILURE);
-                due.add(scope, TASK, operation.id(), task.accountId(), next);
+                due.add(scope, task.kind(), operation.id(), task.accountId(), next);
             }
             return null;
         });

@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
-import io.penstock.protocol.text.FirstStored;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
@@ -62,7 +61,7 @@ final class SideObjects {
         Optional<RawMessage> held = values.held(message.subject());
         if (values.follows(message, held)) {
             values.storeAfter(message, held);
-        } else if (!isRepublished(held) && !wasCopied(message)) {
+        } else if (!values.isFromSide(held) && !wasCopied(message)) {
             throw SideForm.refused("The upload of its object went on in " + live.name() + " without it.");
         }
     }
@@ -71,8 +70,8 @@ final class SideObjects {
         Optional<RawMessage> held = values.held(message.subject());
         Optional<String> chunks = chunksOf(message);
         Optional<String> before = held.flatMap(SideObjects::chunksOf);
-        boolean copiedWhole =
-                chunks.filter(subject -> !isRepublished(values.held(subject))).isPresent();
+        boolean copiedWhole = chunks.filter(subject -> !values.isFromSide(values.held(subject)))
+                .isPresent();
         if (copiedWhole && !chunks.equals(before)) {
             versions.renamed.add(chunks.get());
         }
@@ -121,11 +120,6 @@ final class SideObjects {
         } catch (IOException noJson) {
             return MissingNode.getInstance();
         }
-    }
-
-    private static boolean isRepublished(Optional<RawMessage> held) {
-        return held.flatMap(message -> SideForm.header(message, FirstStored.HEADER))
-                .isPresent();
     }
 
     private boolean wasCopied(RawMessage chunk) {

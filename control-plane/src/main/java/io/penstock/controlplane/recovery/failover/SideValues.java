@@ -77,6 +77,14 @@ final class SideValues {
         return follows;
     }
 
+    /** Whether a held message was published from this side stream, and not after an earlier failover. */
+    boolean isFromSide(Optional<RawMessage> held) {
+        return held.flatMap(message -> SideForm.header(message, FirstStored.HEADER))
+                .flatMap(FirstStored::parse)
+                .filter(first -> first.identity().equals(SideForm.identityOfOrigin(side)))
+                .isPresent();
+    }
+
     private static FirstStored firstStored(RawMessage held) {
         return SideForm.header(held, FirstStored.HEADER)
                 .flatMap(FirstStored::parse)

@@ -196,7 +196,8 @@ class RealSideStreamsTest {
         ok(
                 "STREAM.CREATE." + side,
                 "name:'" + side + "',subjects:['in.>'],subject_transform:{src:'in.>',dest:'>'},"
-                        + "allow_rollup_hdrs:true,first_seq:" + FIRST_UNCOPIED);
+                        + "metadata:{'penstock.uncopied_from':'old'},allow_rollup_hdrs:true,first_seq:"
+                        + FIRST_UNCOPIED);
     }
 
     private void keep(String subject, String payload, String... headers) throws Exception {
