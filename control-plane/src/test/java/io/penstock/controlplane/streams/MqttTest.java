@@ -74,6 +74,38 @@ class MqttTest extends PlanTest {
     }
 
     @Test
+    void aRenamedDevicesCredentialsCarryItsFormerNameUntilAnotherUserHasThat() {
+        String user = "/v1/users/"
+                + succeeded(create(tenant.api(), "old", List.of("a"))).text("device.id");
+        assertThat(tagsOfNewCredential(user)).noneMatch(tag -> tag.startsWith("penstock-former-name"));
+
+        succeeded(tenant.api().patch(user, Map.of("name", "new"), "If-Match", "*"));
+        assertThat(tagsOfNewCredential(user)).contains("penstock-former-name:old");
+        assertThat(tagsOfNewCredential(user))
+                .contains("penstock-former-name:old")
+                .doesNotContain("penstock-former-name:new");
+
+        succeeded(create(tenant.api(), "old", List.of("a")));
+        assertThat(tagsOfNewCredential(user)).doesNotContain("penstock-former-name:old");
+        assertThat(tenant.api()
+                        .patch(user, Map.of("tags", List.of("Penstock-Former-Name:old")), "If-Match", "*")
+                        .status())
+                .isEqualTo(422);
+    }
+
+    private List<String> tagsOfNewCredential(String user) {
+        Answer rotated = succeeded(tenant.api()
+                .post(
+                        user + "/actions/rotate",
+                        Map.of("overlap", "0s"),
+                        "Idempotency-Key",
+                        UUID.randomUUID().toString()));
+        return bean(TestingAccountService.class)
+                .issueCommand(rotated.text("issuance.id"))
+                .tags();
+    }
+
+    @Test
     void changedTopicsReachAccountServiceEvenAfterAnOutage() {
         TestingAccountService service = bean(TestingAccountService.class);
         Answer made = succeeded(create(tenant.api(), "a", List.of("old")));

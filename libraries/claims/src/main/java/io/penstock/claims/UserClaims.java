@@ -23,6 +23,9 @@ public record UserClaims(
     /** Begins the tags that hold a device's subjects. Unlike other tags, they keep their case when they are signed. */
     public static final String MQTT_TAG_PREFIX = "penstock-mqtt-";
 
+    /** Begins a tag with a name that the user had before. The MQTT sessions of that name stay the user's. */
+    public static final String FORMER_NAME_TAG_PREFIX = "penstock-former-name:";
+
     /** A user of an account, signed by one of the account's signing keys. */
     public static UserClaims of(String publicKey, String name, String account, UserLimits limits, List<String> tags) {
         return new UserClaims(Registered.about(publicKey, name), 2, List.copyOf(tags), limits, account, Map.of());

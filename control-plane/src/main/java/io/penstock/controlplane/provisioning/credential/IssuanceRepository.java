@@ -23,6 +23,18 @@ public class IssuanceRepository extends TenantRepository<IssuanceEntity> {
                 .firstResultOptional();
     }
 
+    /** The names in the user's credentials, newest first, that no user of the account has now. */
+    List<String> formerNames(UserEntity user) {
+        return getEntityManager()
+                .createQuery(
+                        "select i.userName from IssuanceEntity i where i.userId = ?1 and i.jti is not null and not exists"
+                                + " (select 1 from UserEntity u where u.accountId = i.accountId and u.name = i.userName and u.deletedAt is null)"
+                                + " group by i.userName order by max(i.issuedAt) desc",
+                        String.class)
+                .setParameter(1, user.id)
+                .getResultList();
+    }
+
     /** Those of a key in an account that are good now. */
     List<IssuanceEntity> ofKey(String accountId, String userPublicKey, Instant now) {
         return list(

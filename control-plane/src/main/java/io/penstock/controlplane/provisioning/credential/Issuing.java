@@ -120,7 +120,7 @@ public class Issuing {
         }
     }
 
-    private record Plan(UserEntity user, GroupEntity group, String issuanceId, Result delivered) {}
+    private record Plan(UserEntity user, GroupEntity group, String issuanceId, List<String> tags, Result delivered) {}
 
     /** Null for the default of the user. */
     static Duration ttl(String text) {
@@ -180,7 +180,7 @@ public class Issuing {
                 options.issueKey() == null ? Optional.empty() : issuances.ofIssueKey(userId, options.issueKey());
         if (earlier.isPresent()) {
             Result delivered = new Result(views.user(user), views.issuance(earlier.get()), null, null, null, null);
-            return new Plan(user, null, earlier.get().id, delivered);
+            return new Plan(user, null, earlier.get().id, null, delivered);
         }
         IssuanceEntity row = new IssuanceEntity();
         row.id = ids.next("iss");
@@ -198,7 +198,8 @@ public class Issuing {
         row.issueKey = options.issueKey();
         locator.add(row.id, scope.orgId(), user.accountId);
         issuances.persistAndFlush(row);
-        return new Plan(user, groups.get(scope, user.groupId), row.id, null);
+        List<String> tags = UserTags.withFormerNames(UserTags.read(user.tags), issuances.formerNames(user));
+        return new Plan(user, groups.get(scope, user.groupId), row.id, tags, null);
     }
 
     private static String channel(Principal who) {
@@ -224,7 +225,7 @@ public class Issuing {
                             plan.issuanceId(),
                             plan.user().name,
                             options.publicKey(),
-                            UserTags.read(plan.user().tags),
+                            plan.tags(),
                             plan.user().rateLimits,
                             life(plan.user(), options).toSeconds(),
                             channel(who),
