@@ -56,8 +56,8 @@ var MqttSettings = &engine.Kind{
 	Attrs: []kind.Attr{
 		id("that of the account"),
 		account(kind.Replaced, "queue"),
-		unset(size("queue_max_bytes", "Size of the queue; default: half of the account's storage, up to 256MiB. Lowering it below what is queued drops the oldest messages, unless queue_discard is new"), kind.ByServer),
-		unset(oneOf("queue_discard", "Whether a full queue drops its oldest messages or refuses new ones", "old", "new"), "old"),
+		unset(size("queue_max_bytes", "Size of the queue; default: half of the account's storage, up to 256MiB. Lowering it below what is queued drops messages, unless queue_discard is new"), kind.ByServer),
+		unset(oneOf("queue_discard", "Whether a full queue drops the oldest messages of the session that holds most, or refuses new ones", "old", "new"), "old"),
 		{Name: defaultSize, Type: kind.Bool, Mode: kind.Computed, Volatile: true, Doc: "Whether the size follows the account's limits"},
 		timeouts(),
 	},

@@ -9981,7 +9981,7 @@ export interface components {
              */
             queue_max_bytes?: number | null;
             /**
-             * @description A full queue drops its oldest messages (`old`, the default) or refuses publishes (`new`).
+             * @description A full queue trims the largest backlog (`old`, the default) or refuses publishes (`new`).
              * @enum {string|null}
              */
             queue_discard?: "old" | "new" | null;

@@ -17,7 +17,7 @@ import { type Status, useChangeQueue, useStatus } from './api';
 import { Refusals } from './Refusals';
 
 const DISCARD = [
-  { value: 'old', label: 'Drop the oldest' },
+  { value: 'old', label: 'Trim the largest backlog' },
   { value: 'new', label: 'Refuse new ones' },
 ] as const;
 
@@ -128,17 +128,15 @@ function QueueDialog({ account, status, onClose }: { account: string; status: St
       <Choice label="When full" value={discard} options={DISCARD} onChange={setDiscard} />
       <p className="small ink2">
         {discard === 'old'
-          ? 'Publishers go on, and a device that stays offline loses its oldest messages.'
+          ? 'Publishers go on, and the session that holds most loses its oldest messages.'
           : 'Queued messages stay, but one offline device can fill the queue and stop publishers.'}
       </p>
       {mayDrop ? (
-        <p className="small ink2">
-          If the default size is smaller than what is queued, saving drops the oldest messages.
-        </p>
+        <p className="small ink2">If the default size is smaller than what is queued, saving drops messages.</p>
       ) : null}
       {drops ? (
         <Note tone="watch" title={`The queue holds ${bytes(status.queued_bytes)}`}>
-          Saving drops its oldest messages until the rest fits, which has no undo.
+          Saving trims the largest backlogs until the rest fits, which has no undo.
         </Note>
       ) : null}
     </FormDialog>

@@ -125,9 +125,7 @@ function status({ sessions, retained, deadLetters, settings }: MqttState): Statu
     dead_letters: deadLetters.length,
     dead_letter_bytes: deadLetters.length * 240,
     dead_letter_max_bytes: 2 ** 25,
-    dropped: started
-      ? [{ reason: 'queue_full', count: 1204, description: 'The full queue dropped its oldest messages.' }]
-      : [],
+    dropped: started ? [{ reason: 'queue_full', count: 1204, description: 'The queue was full' }] : [],
     etag: '"1"',
     ...settings,
     queue_max_bytes: settings.queue_max_bytes ?? 2 ** 28,

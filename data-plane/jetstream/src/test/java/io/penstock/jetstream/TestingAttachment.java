@@ -13,6 +13,7 @@ import io.penstock.broker.mqtt.port.Result;
 import io.penstock.broker.mqtt.port.RetainedPage;
 import io.penstock.broker.mqtt.port.SessionListener;
 import io.penstock.broker.mqtt.port.TopicSubscription;
+import io.penstock.broker.mqtt.port.UserName;
 import io.penstock.broker.mqtt.port.Will;
 import io.penstock.broker.options.MqttOptions;
 import io.penstock.jetstream.host.GroupHosts;
@@ -28,6 +29,7 @@ public final class TestingAttachment implements SessionListener {
     public final MqttSession session;
     public final List<String> received = new ArrayList<>();
     public String ended;
+    public boolean acknowledges = true;
 
     private final LongConsumer passTime;
     private boolean attached;
@@ -37,9 +39,12 @@ public final class TestingAttachment implements SessionListener {
     }
 
     public TestingAttachment(GroupHosts hosts, LongConsumer passTime, String clientId, Will will) {
+        this(hosts, passTime, new Attach(clientId, false, 3_600, 16, will, "U" + clientId, UserName.UNKNOWN));
+    }
+
+    public TestingAttachment(GroupHosts hosts, LongConsumer passTime, Attach request) {
         this.passTime = passTime;
-        this.session = new NodeSessions(hosts, () -> MqttOptions.plain("", 0), _ -> -1)
-                .attach("A", new Attach(clientId, false, 3_600, 16, will, "U" + clientId), this);
+        this.session = new NodeSessions(hosts, () -> MqttOptions.plain("", 0), _ -> -1).attach("A", request, this);
         await(() -> attached || ended != null);
     }
 
@@ -95,7 +100,9 @@ public final class TestingAttachment implements SessionListener {
     @Override
     public void deliver(Delivery delivery) {
         received.add(new String(delivery.message().payload(), UTF_8));
-        session.acknowledge(delivery.packetId(), Acknowledgement.PUBACK);
+        if (acknowledges) {
+            session.acknowledge(delivery.packetId(), Acknowledgement.PUBACK);
+        }
     }
 
     @Override

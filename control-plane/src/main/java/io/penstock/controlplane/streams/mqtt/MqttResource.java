@@ -104,7 +104,7 @@ public class MqttResource {
 
             @Nullable
             @Doc(
-                    value = "A full queue drops its oldest messages (`old`, the default) or refuses publishes (`new`).",
+                    value = "A full queue trims the largest backlog (`old`, the default) or refuses publishes (`new`).",
                     values = {"old", "new"})
             @Pattern(regexp = "old|new", message = "old or new")
             String queueDiscard) {}
@@ -224,7 +224,8 @@ public class MqttResource {
         Outcome<QueueSettings> outcome = Outcome.changed(before, after);
         long excess = queue.bytes() - after.queueMaxBytes();
         return excess > 0 && after.queueDiscard().equals("old")
-                ? outcome.affecting(Map.of("bytes", excess)).warning("The oldest queued messages are dropped.")
+                ? outcome.affecting(Map.of("bytes", excess))
+                        .warning("The sessions that hold most lose their oldest messages.")
                 : outcome;
     }
 

@@ -3,13 +3,15 @@ package io.penstock.broker.mqtt;
 import io.netty.buffer.ByteBufUtil;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
+import io.penstock.broker.mqtt.port.UserName;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.UserClaims;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** Gives each tenant-signed user client ids of their own, so that none can take over another's session or a device's. */
+/** Tells whose session a client asks for. Each tenant-signed user has client ids of their own. */
 final class ClientIds {
     /** Marks a name that is another user's key. No encoded name has a colon. */
     private static final String NAME_MARK = "name:";
@@ -35,6 +37,23 @@ final class ClientIds {
                             + " bytes");
         }
         return id;
+    }
+
+    /** A tenant-signed user needs none, because its name is part of its client ids. A key is no lasting name. */
+    static UserName userName(Identity user) {
+        String name = owner(user);
+        if (user.tenantSigned()
+                || name == null
+                || NKeys.isPublicKey(KeyType.USER, name)
+                || (user.grant() != null && user.nameTag() == null)) {
+            return UserName.UNKNOWN;
+        }
+        return new UserName(
+                name,
+                user.tags().stream()
+                        .filter(tag -> tag.startsWith(UserClaims.FORMER_NAME_TAG_PREFIX))
+                        .map(tag -> tag.substring(UserClaims.FORMER_NAME_TAG_PREFIX.length()))
+                        .toList());
     }
 
     /** Keeps other credentials out of tenant-signed users' sessions. One that may read everything can drain an ownerless one. */

@@ -206,7 +206,14 @@ public final class MqttConnection extends UserConnection {
             int window = Math.min(
                     Delivery.LAST_SESSION_ID,
                     Math.min(connect.terms().receiveMaximum(), options().maxAckPending()));
-            Attach request = new Attach(clientId(), connect.cleanStart(), expirySeconds, window, will, userKey());
+            Attach request = new Attach(
+                    clientId(),
+                    connect.cleanStart(),
+                    expirySeconds,
+                    window,
+                    will,
+                    userKey(),
+                    ClientIds.userName(identity()));
             session = sessions.attach(account().name(), request, new Listener(pauseInput(), window));
         } catch (PacketException e) {
             fail(e.refusal());

@@ -73,9 +73,6 @@ final class Publishes {
         /** Not null while the message waits for {@link Step#RETAIN_ACCEPTED}. */
         Runnable resumeReads;
 
-        /** Whether the tenant's stream has stored the message. */
-        boolean inStream;
-
         /** Whether the message passed the checks on arrival, which report their own refusals. */
         boolean admitted;
 
@@ -277,7 +274,7 @@ final class Publishes {
                 }
             }
             case KEEP -> {
-                if (pending.refusal != null && hidesRefusal(pending.qos) && !pending.inStream && !closes(pending)) {
+                if (pending.refusal != null && hidesRefusal(pending.qos) && !closes(pending)) {
                     session.keep(deadLetter(pending), await(pending, _ -> {}));
                 }
             }
@@ -299,7 +296,10 @@ final class Publishes {
         }
         retainedLater++;
         pending.resumeReads = () -> {};
-        session.delayRetainedReads(await(pending, resume -> pending.resumeReads = resume));
+        // Such a client resends until the message is retained, and its stream would store every attempt.
+        boolean needsRoom = hidesRefusal(pending.qos) && !pending.removesRetained();
+        session.delayRetainedReads(
+                needsRoom ? pending.message : null, await(pending, resume -> pending.resumeReads = resume));
     }
 
     private void retainAccepted(Pending pending) {
@@ -395,7 +395,6 @@ final class Publishes {
     private void stored(Pending pending, Refusal refusal) {
         boolean ignored = refusal != null && (refusal.isUncertain() ? pending.qos == 0 : pending.removesRetained());
         pending.refusal = ignored ? null : refusal;
-        pending.inStream = refusal == null;
         pending.waiting = false;
         advance();
     }
@@ -418,12 +417,10 @@ final class Publishes {
                 : PublishHeaders.with(headers, "Nats-Msg-Id", queued.messageId());
     }
 
-    /** Only a close makes a client of version 3.1.1 try again. It must not repeat what its stream has stored. */
+    /** Only a close makes a client of version 3.1.1 try again. */
     private boolean closes(Pending pending) {
         return pending.refusal.isUncertain()
-                || (hidesRefusal(pending.qos)
-                        && !pending.inStream
-                        && pending.refusal.reason() == Reason.QUOTA_EXCEEDED);
+                || (hidesRefusal(pending.qos) && pending.refusal.reason() == Reason.QUOTA_EXCEEDED);
     }
 
     private void answer(Pending pending) {

@@ -42,6 +42,7 @@ enum Reason {
             case REJECTED -> IMPLEMENTATION_SPECIFIC;
             case TAKEN_OVER -> TAKEN_OVER;
             case REMOVED -> ADMINISTRATIVE_ACTION;
+            case FOREIGN_SESSION -> CLIENT_ID_INVALID;
         };
     }
 

@@ -13,6 +13,7 @@ import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.mqtt.port.Attach;
 import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.TopicSubscription;
+import io.penstock.broker.mqtt.port.UserName;
 import io.penstock.broker.mqtt.port.Will;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.testing.TestingOperator;
@@ -87,15 +88,19 @@ class MqttLoginTest extends MqttFixture {
         assertThat(client.read()).as(fault).hasToString("CLOSED");
     }
 
+    private static Attach attach(String clientId, boolean cleanStart, long expirySeconds, int window) {
+        return new Attach(clientId, cleanStart, expirySeconds, window, null, "", new UserName("device", List.of()));
+    }
+
     static Stream<Arguments> sessions() {
         String longest = "x".repeat(256);
         return Stream.of(
-                arguments(v3().login("user", "right"), new Attach("c", true, 0, 1024, null)),
-                arguments(Connect.of(V3, longest), new Attach(longest, true, 0, 1024, null)),
-                arguments(v3().persistent(), new Attach("c", false, 60, 1024, null)),
-                arguments(v5().persistent(59), new Attach("c", false, 59, 1024, null)),
-                arguments(v5().persistent(-1), new Attach("c", false, 60, 1024, null)),
-                arguments(v5().with(Property.RECEIVE_MAXIMUM, 5), new Attach("c", true, 0, 5, null)));
+                arguments(v3().login("user", "right"), attach("c", true, 0, 1024)),
+                arguments(Connect.of(V3, longest), attach(longest, true, 0, 1024)),
+                arguments(v3().persistent(), attach("c", false, 60, 1024)),
+                arguments(v5().persistent(59), attach("c", false, 59, 1024)),
+                arguments(v5().persistent(-1), attach("c", false, 60, 1024)),
+                arguments(v5().with(Property.RECEIVE_MAXIMUM, 5), attach("c", true, 0, 5)));
     }
 
     @ParameterizedTest
@@ -256,7 +261,18 @@ class MqttLoginTest extends MqttFixture {
         identity =
                 new Identity("UKEY", null, null, "AKEY", name, List.of(), null, "", false, false, null, tenantSigned);
         connect(v5());
-        assertThat(session.attach).isEqualTo(new Attach(clientId, true, 0, 1024, null, userKey));
+        UserName userName = tenantSigned ? UserName.UNKNOWN : new UserName(name, List.of());
+        assertThat(session.attach).isEqualTo(new Attach(clientId, true, 0, 1024, null, userKey, userName));
+    }
+
+    @Test
+    void aUsersNameIncludesItsFormerOnesAndIsNeverAKey() {
+        String key = TestingOperator.pair(KeyType.USER).publicKey();
+        List<String> tags = List.of("site:1", "penstock-former-name:press-6");
+        assertThat(ClientIds.userName(new Identity(key, key, null, "AKEY", "press-7", tags, null, "")))
+                .isEqualTo(new UserName("press-7", List.of("press-6")));
+        assertThat(ClientIds.userName(new Identity(key, key, null, "AKEY", "", tags, null, "")))
+                .isEqualTo(UserName.UNKNOWN);
     }
 
     @Test

@@ -267,6 +267,41 @@ class MqttPublishTest extends MqttFixture {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    void version3IsClosedWithoutAnAcknowledgementWhenItsDeadLetterHasNoRoom(int qos) throws Exception {
+        permissions = denying("secret.>");
+        connect(Connect.of(V3, "c"));
+        client.send(Publish.of("secret/a", "x", qos), 9);
+        session.expect("keep secret.a").accept(new Result.Failed<>(Failure.LIMIT, "full"));
+        session.expect("PUBLISH_LIMIT");
+        assertThat(client.read()).hasToString("CLOSED");
+    }
+
+    @Test
+    void version3IsClosedWhenItsStoredMessageCannotBeRetained() throws Exception {
+        connect(Connect.of(V3, "c"));
+        byte[] stored = "{\"stream\":\"S\",\"seq\":1}".getBytes(UTF_8);
+        try (var _ = server.subscribe("stream", (InternalClient.StreamHandler)
+                taken -> server.publish(taken.reply(), null, new byte[0], stored))) {
+            client.send(Publish.of("stream", "x", 1).retained(), 1);
+            session.expect("delay reads");
+            session.expect("publish stream").accept(QUEUED);
+            session.expect("retain stream").accept(new Result.Failed<>(Failure.LIMIT, "full"));
+            assertThat(client.read()).hasToString("CLOSED");
+        }
+    }
+
+    @Test
+    void version3IsClosedBeforeItsStreamStoresWhatHasNoRoomToBeRetained() throws Exception {
+        connect(Connect.of(V3, "c"));
+        session.retainedIsFull = true;
+        client.send(Publish.of("stream", "x", 1).retained(), 1);
+        session.expect("PUBLISH_LIMIT");
+        assertThat(client.read()).hasToString("CLOSED");
+        assertThat(session.published).isNull();
+    }
+
     @Test
     void aMessageAtQos0ThatCannotBeRetainedStillReachesSubscribers() throws Exception {
         connect(Connect.of(V5, "c"));

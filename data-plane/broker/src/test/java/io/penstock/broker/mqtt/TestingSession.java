@@ -34,6 +34,8 @@ final class TestingSession implements MqttSession {
     volatile DeadLetter kept;
     volatile long detachedExpiry;
 
+    volatile boolean retainedIsFull;
+
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
 
     TestingSession(Attach attach, SessionListener listener) {
@@ -75,7 +77,11 @@ final class TestingSession implements MqttSession {
     }
 
     @Override
-    public void delayRetainedReads(Consumer<Result<Runnable>> done) {
+    public void delayRetainedReads(MqttMessage needsRoom, Consumer<Result<Runnable>> done) {
+        if (needsRoom != null && retainedIsFull) {
+            done.accept(new Result.Failed<>(Failure.LIMIT, "full"));
+            return;
+        }
         note("delay reads", null);
         done.accept(new Result.Done<>(() -> note("resume reads", null)));
     }

@@ -115,6 +115,10 @@ final class Retention {
     /** Answers whether the limits hold. Where new messages are refused, those that are there stay. */
     private boolean trim(int most) {
         StreamConfig config = stream.config();
+        if (features.holder() != null && stream.safeRules() && config.maxMsgs() <= 0) {
+            // The leader of an MQTT queue chooses what goes for max_bytes.
+            return true;
+        }
         for (int left = most; config.discard() == DiscardPolicy.OLD && exceeds(config, store.state()); left--) {
             if (left == 0) {
                 return false;

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The MQTT queue under storage limits, while an absent device subscribes to {@code t}. */
@@ -115,6 +116,81 @@ class MqttQueueLimitsTest {
         node.loop.advance(SECOND);
         assertThat(dropped).isBetween(1, sent.size() - 1);
         assertThat(back.received).isEqualTo(sent.subList(dropped, sent.size()));
+    }
+
+    private void leave(String clientId, List<String> filters) {
+        TestingAttachment device = connect(clientId);
+        filters.forEach(device::subscribe);
+        device.session.detach(false, 3_600);
+    }
+
+    private List<String> receivedBy(String clientId) {
+        node.loop.advance(2 * SECOND);
+        TestingAttachment back = connect(clientId);
+        node.loop.advance(SECOND);
+        return back.received;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POOLED, 0", "PLAIN, 0", "NODE, 0", "POOLED, 300000"})
+    void aFullQueueTakesItsRoomFromTheSessionThatHoldsMost(Limit kind, int streamBytes) {
+        start(kind, 400_000);
+        node.createStream("S", "\"subjects\":[\"s\"]");
+        node.publish("s", "x".repeat(streamBytes));
+        leave("quiet", List.of("command"));
+        publish("command", "stop", 1);
+        List<String> sent = fill(300);
+
+        assertThat(receivedBy("quiet")).containsExactly("stop");
+        assertThat(queue().store().bytes()).isLessThanOrEqualTo(200_000);
+        assertKeptTheNewestAndCountedTheRest(sent);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'#', 1", "many, 1", "$share/g/big/#, 1", "big/#, 20"})
+    void aSmallBacklogStaysHoweverTheLargeOneIsSubscribed(String filter, int sessions) {
+        start(Limit.POOLED, 200_000);
+        List<String> topics = IntStream.range(0, 30).mapToObj(i -> "big/" + i).toList();
+        for (int i = 0; i < sessions; i++) {
+            leave("large" + i, filter.equals("many") ? topics : List.of(filter));
+        }
+        List<String> sent = fill(10);
+        for (int i = 0; i < 150; i++) {
+            assertThat(publish("big." + i % 30, KILOBYTE, 1)).isNotNull();
+        }
+
+        assertThat(receivedBy("absent")).isEqualTo(sent);
+        assertThat(queue().features().mqtt().dropped(MqttDrop.QUEUE_FULL)).isPositive();
+    }
+
+    @Test
+    void unacknowledgedDeliveriesCountTowardsTheirSession() {
+        start(Limit.POOLED, 200_000);
+        TestingAttachment stuck = connect("stuck");
+        stuck.acknowledges = false;
+        stuck.subscribe("big");
+        List<String> sent = fill(20);
+        for (int i = 0; i < 12; i++) {
+            publish("big", KILOBYTE.repeat(10), 1);
+        }
+
+        assertThat(receivedBy("absent")).isEqualTo(sent);
+        assertThat(queue().features().mqtt().dropped(MqttDrop.QUEUE_FULL)).isPositive();
+    }
+
+    @Test
+    void aSmallerSizeTakesFromTheLargestBacklogAndRefusesWhatCanNeverFit() {
+        start(Limit.POOLED, 1_000_000);
+        leave("quiet", List.of("command"));
+        publish("command", "stop", 1);
+        List<String> sent = fill(100);
+
+        chooseSize(20_000);
+
+        assertThat(publish("command", KILOBYTE.repeat(21), 1)).isNull();
+        assertThat(receivedBy("quiet")).containsExactly("stop");
+        assertThat(queue().store().bytes()).isBetween(18_000L, 20_000L);
+        assertKeptTheNewestAndCountedTheRest(sent);
     }
 
     @Test

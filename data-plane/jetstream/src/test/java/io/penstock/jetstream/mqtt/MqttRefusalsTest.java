@@ -4,19 +4,23 @@ import static io.penstock.jetstream.TestingAttachment.message;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.mqtt.port.DeadLetter;
+import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.Result;
 import io.penstock.broker.mqtt.port.RetainedPage;
 import io.penstock.jetstream.Answers;
 import io.penstock.jetstream.TestingAttachment;
 import io.penstock.jetstream.TestingMembers;
+import io.penstock.jetstream.TestingMessage;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -61,14 +65,8 @@ class MqttRefusalsTest {
             return node.stream(MqttStreams.DEAD_LETTERS);
         }
 
-        private long discarded() {
-            node.loop.advance(SECOND);
-            JsonNode status = node.api("STREAM.MQTT_STATUS." + MqttStreams.QUEUE, "");
-            return status.at("/dropped/dead_letter_discarded").asLong();
-        }
-
         @Test
-        void noisyDevicesLeaveRoomForOthersAndTheBoundCountsWhatItDiscards() {
+        void noisyDevicesLeaveRoomForOthersAndALetterWithoutRoomIsRefused() {
             joinTheService();
             List<Result<Void>> answers = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
@@ -77,18 +75,57 @@ class MqttRefusalsTest {
             }
             device.await(() -> answers.size() == 200);
             long noisy = messages(letters());
-            assertThat(answers).containsOnly(Result.OK);
+            assertThat(answers).filteredOn(Result.OK::equals).hasSize((int) noisy);
             assertThat(letters().machine().store().bytes()).isBetween(MAX_BYTES / 2 - 5_000, MAX_BYTES / 2);
-            assertThat(discarded()).isEqualTo(200 - noisy);
+            assertThat(answers)
+                    .containsOnly(
+                            Result.OK,
+                            new Result.Failed<>(Failure.LIMIT, "no; the dead letters have no room for the message"));
 
             keep(device, "quiet");
             assertThat(messages(letters())).isEqualTo(noisy + 1);
             for (int i = 0; i < 100; i++) {
-                keep(device, "quiet" + i);
+                DeadLetter letter = letter(Loss.PUBLISH_REJECTED, "quiet" + i);
+                answers.add(device.result(done -> device.session.keep(letter, done)));
             }
             assertThat(letters().machine().store().bytes()).isBetween(MAX_BYTES - 1_000, MAX_BYTES);
             assertThat(letters().machine().store().state().firstSequence()).isEqualTo(1);
-            assertThat(discarded()).isEqualTo(301 - messages(letters()));
+            assertThat(answers).filteredOn(Result.OK::equals).hasSize((int) messages(letters()) - 1);
+        }
+
+        private Result<Runnable> askForRoom(String subject) {
+            return device.result(done -> device.session.delayRetainedReads(message(subject, "x".repeat(800)), done));
+        }
+
+        @Test
+        void aResendLearnsThatTheAccountStillHasNoRoomToRetainIt() {
+            joinTheService();
+            assertThat(Answers.error(node.createStream("S", "\"max_bytes\":" + STORAGE_BYTES)))
+                    .isZero();
+            node.loop.advance(2 * SECOND);
+            assertThat(device.retain(message("t", "x".repeat(800)))).isInstanceOf(Result.Failed.class);
+            assertThat(askForRoom("t")).isInstanceOf(Result.Failed.class);
+
+            node.api("STREAM.DELETE.S", "");
+            node.loop.advance(5 * SECOND);
+            assertThat(askForRoom("t")).isInstanceOf(Result.Done.class);
+            assertThat(device.retained(">")).isEmpty();
+        }
+
+        @Test
+        void atTheLimitOfRetainedTopicsOnlyAKnownOneHasRoom() {
+            device.retain(message("known", "x"));
+            StreamConfig one = node.stream(MqttStreams.RETAINED).machine().config().toBuilder()
+                    .maxMsgs(1)
+                    .build();
+            node.send(
+                    "$JS.API.STREAM.UPDATE." + MqttStreams.RETAINED,
+                    TestingMessage.MANAGEMENT_INBOX,
+                    new String(JetStreamJson.write(one), StandardCharsets.UTF_8));
+            node.loop.advance(SECOND);
+
+            assertThat(askForRoom("new")).isEqualTo(new Result.Failed<>(Failure.LIMIT, "maximum messages exceeded"));
+            assertThat(askForRoom("known")).isInstanceOf(Result.Done.class);
         }
 
         @Test
@@ -114,7 +151,7 @@ class MqttRefusalsTest {
         }
 
         private Runnable delayReads() {
-            Result<Runnable> result = device.result(device.session::delayRetainedReads);
+            Result<Runnable> result = device.result(done -> device.session.delayRetainedReads(null, done));
             return ((Result.Done<Runnable>) result).value();
         }
 

@@ -20,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Acknowledgements wait for the tenant's stream, also on nodes that have not heard of it. */
@@ -326,6 +327,52 @@ class MqttTenantStreamTest {
             regions.heal();
             regions.run(20 * SECOND);
             assertThat(west.a.messages("S")).isEqualTo(1);
+        }
+
+        @ParameterizedTest
+        @CsvSource({
+            "device, false, s.a, false, 0",
+            "device, false, s.a, true, 0",
+            "other, true, s.a, false, 0",
+            "device, false, t, false, 1",
+            "other, false, s.a, false, 1"
+        })
+        void aWillIsNotRepeatedAfterAMessageThatReplacesIt(
+                String sender, boolean retain, String subject, boolean restart, int stored) {
+            create();
+            regions.run(SECOND);
+            regions.cut(west);
+            connect(new Will(message("s.a", "gone"), 1, retain, 0, -1)).session.detach(true, 0);
+            regions.run(6 * SECOND);
+
+            // The port only queues a message, so the stream can get nothing but the will.
+            new TestingAttachment(east.hosts, regions::run, sender)
+                    .session.publish(message(subject, "back"), 1, 1, _ -> {});
+            regions.run(3 * SECOND);
+            if (restart) {
+                east.restart();
+            }
+            regions.heal();
+            regions.run(60 * SECOND);
+
+            assertThat(west.a.messages("S")).isEqualTo(stored);
+            assertThat(rejected()).isEqualTo(1 - stored);
+        }
+
+        @Test
+        void aMessageOutsideTheQueueReplacesAWillToo() {
+            create();
+            regions.run(SECOND);
+            regions.cut(west);
+            dieWithWill("s.a");
+            connect(null);
+            east.a.client.publish("s.a", null, new byte[0], new byte[] {1});
+            regions.run(10 * SECOND);
+            regions.heal();
+            regions.run(60 * SECOND);
+
+            assertThat(west.a.messages("S")).isZero();
+            assertThat(east.a.messages(MqttStreams.DEAD_LETTERS)).isOne();
         }
 
         @Test

@@ -137,10 +137,19 @@ class MqttSessionModelTest {
                 case 1 -> detach(session, real(name));
                 case 2, 3, 4 -> subscribe(session, real(name), any(MATCHES.keySet()));
                 case 5 -> unsubscribe(session, real(name), any(MATCHES.keySet()));
+                case 16 -> evict(1 + random.nextLong(sequence + 1));
                 case 6, 7 -> release(session, real(name), 1 + random.nextInt(3));
                 case 8, 9, 10, 11, 12, 13, 14, 15 -> progress(any(sessions.keySet()));
                 default -> publish(session, real(name), random.nextBoolean() ? 0 : 1 + random.nextInt(3));
             }
+        }
+
+        private void evict(long victim) {
+            if (needed().contains(victim)) {
+                dropped.add(victim);
+                sessions.values().forEach(each -> each.waiting.values().forEach(waiting -> waiting.remove(victim)));
+            }
+            apply(new MqttRecord.Evict(List.of(victim, victim)));
         }
 
         private void tick() {

@@ -62,7 +62,8 @@ final class TestingQueue {
                 will,
                 Math.max(0, willDelay),
                 maxSessions,
-                connections % 2 == 0 ? "" : "U" + client);
+                connections % 2 == 0 ? "" : "U" + client,
+                connections % 3 == 0 ? "" : client);
     }
 
     MqttSessionState attach(String client, String... filters) {

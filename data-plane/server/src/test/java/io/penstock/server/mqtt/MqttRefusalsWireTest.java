@@ -61,6 +61,7 @@ class MqttRefusalsWireTest extends MqttCases {
                     users: [{ user: a, password: p }, { user: mute, password: p, permissions { publish: "own" } }]
                   }
                   B { jetstream: enabled, users: [{ user: b, password: p }] }
+                  SMALL { jetstream { max_file: 8MB }, users: [{ user: small, password: p }] }
                 }
                 """);
     }
@@ -155,6 +156,47 @@ class MqttRefusalsWireTest extends MqttCases {
         assertThat(stored(nats, "secret")).isZero();
         connect().publish("secret/a", "allowed", 1);
         assertReceives(subscriber, "secret/a=allowed q1");
+    }
+
+    @Test
+    void everyAcknowledgedMessageIsADeadLetterAndTheFirstWithoutRoomIsSentAgain() throws Exception {
+        Connection small = nats(node, "small");
+        addStream(small, "short", "\"max_msg_size\":100");
+        Connect login = Connect.of(V3, "noisy").login("small", "p");
+        Publish large = Publish.of("short/a", "x".repeat(8_000), 1);
+        MqttWireClient device = keep(MqttWireClient.connect(target.port(), login));
+        int acknowledged = 0;
+        for (; acknowledged < 100; acknowledged++) {
+            device.send(large, 1);
+            if (device.read().toString().equals("CLOSED")) {
+                break;
+            }
+        }
+        assertThat(acknowledged).isBetween(1, 99);
+        assertThat(letters(small)).hasSize(acknowledged);
+
+        request(small, "$JS.API.STREAM.PURGE." + MqttStreams.DEAD_LETTERS, "");
+        keep(MqttWireClient.connect(target.port(), login)).publish(large.dup());
+        assertThat(letters(small)).hasSize(1);
+    }
+
+    @Test
+    void anotherUserIsRefusedTheClientIdOfAStoredSession() throws Exception {
+        Connect owner = Connect.of(V3, "stored").login("a", "p").persistent();
+        MqttWireClient device = keep(MqttWireClient.connect(target.port(), owner));
+        device.subscribe("waiting", 1);
+        device.close();
+        connect().publish("waiting", "stop", 1);
+
+        assertThat(keep(MqttWireClient.open(target.port(), V5))
+                        .handshake(Connect.of(V5, "stored").login("mute", "p")))
+                .hasToString("CONNACK 0x85");
+        assertThat(keep(MqttWireClient.open(target.port(), V3))
+                        .handshake(Connect.of(V3, "stored").login("mute", "p"))
+                        .reason())
+                .isEqualTo(2);
+        assertThat(keep(MqttWireClient.connect(target.port(), owner)).receive().topic())
+                .isEqualTo("waiting");
     }
 
     @Test

@@ -68,7 +68,8 @@ abstract class MqttTenantCases extends MqttCases {
 
     @Test
     void deniesHoldForQueuedRetainedAndLiveMessages() {
-        subscriber(id("inherited").persistent(), "deny/#", 1).disconnect();
+        subscriber(id("inherited").persistent().login("limited", "p"), "deny/#", 1)
+                .disconnect();
         MqttWireClient publisher = connect();
         publisher.publish(Publish.of("deny/secret", "m", 1).retained());
         publisher.publish(Publish.of("deny/visible", "m", 1).retained());

@@ -8,8 +8,15 @@ package io.penstock.broker.mqtt.port;
  * @param will null for none
  * @param userKey the subject of the client's JWT; empty without one
  */
-public record Attach(String clientId, boolean cleanStart, long expirySeconds, int window, Will will, String userKey) {
+public record Attach(
+        String clientId,
+        boolean cleanStart,
+        long expirySeconds,
+        int window,
+        Will will,
+        String userKey,
+        UserName userName) {
     public Attach(String clientId, boolean cleanStart, long expirySeconds, int window, Will will) {
-        this(clientId, cleanStart, expirySeconds, window, will, "");
+        this(clientId, cleanStart, expirySeconds, window, will, "", UserName.UNKNOWN);
     }
 }

@@ -15,7 +15,9 @@ public enum Failure {
     /** Another connection has attached with this client id. */
     TAKEN_OVER,
     /** An administrator removed the session. */
-    REMOVED;
+    REMOVED,
+    /** The client id has a stored session of another user. Only a request with a user's name gets this. */
+    FOREIGN_SESSION;
 
     private static final Set<Integer> LIMIT_ERRORS = Set.of(
             JsError.ACCOUNT_RESOURCES_EXCEEDED.code(),

@@ -14,6 +14,6 @@ public enum Loss {
     DELIVERY_DENIED,
     /** A message exceeded the client's maximum packet size. */
     DELIVERY_TOO_LARGE,
-    /** The dead letters had no room for a refused publish. */
+    /** The dead letters had no room for a refused publish. Only nodes of 0.6.0 report it. */
     DEAD_LETTER_DISCARDED
 }

@@ -26,11 +26,12 @@ public interface MqttSession {
      * Makes reads of retained messages wait for one that is routed before it is retained. Otherwise a new subscriber
      * could miss both copies.
      *
+     * @param needsRoom unless null, the request fails if there is no room to retain this message; it reserves none
      * @param done gets what ends the wait, which any thread may run; without that it ends after two seconds
      */
-    void delayRetainedReads(Consumer<Result<Runnable>> done);
+    void delayRetainedReads(MqttMessage needsRoom, Consumer<Result<Runnable>> done);
 
-    /** Stores a dead letter, or counts it if there is no room. It fails only if the outcome is unknown. */
+    /** Stores a dead letter. It fails with {@link Failure#LIMIT} if there is no room. */
     void keep(DeadLetter letter, Consumer<Result<Void>> done);
 
     /** Adds a message to the queue. At QoS 2 the packet id stays open until {@link #release}. */

@@ -24,7 +24,7 @@ public final class DeadLetterClient implements LinkClient.Listener {
     public enum Outcome {
         /** It is on disk. */
         KEPT,
-        /** There is no room for it. The caller counts that. */
+        /** There is no room for it. */
         DISCARDED,
         /** It may or may not be stored. */
         UNKNOWN

@@ -43,6 +43,7 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
             reply.accept(Replies.refused(full));
             return;
         }
+        queue.topics().published(message.subject());
         queue.write(record, outcome -> {
             if (outcome instanceof MqttOutcome.Refused
                     && ownsSession()

@@ -1,15 +1,15 @@
 package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.Attach;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.mqtt.link.Peer;
-import io.penstock.jetstream.mqtt.wire.Fields;
 import io.penstock.jetstream.mqtt.wire.Reply;
 import io.penstock.jetstream.mqtt.wire.Request;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.mqtt.MqttAttachment;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionState;
-import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,10 +46,13 @@ final class Connections {
 
     void attach(Recipient recipient, Request.Connect request, Consumer<Reply> reply) {
         Attach attach = request.attach();
-        byte[] will = attach.will() == null
-                ? Headers.NONE
-                : Fields.write(new ByteWriter(64), attach.will()).toBytes();
-        boolean grows = queue.table().session(attach.clientId()) == null || will.length > MAX_WILL_BYTES_WITHOUT_MEMORY;
+        if (isForeign(attach)) {
+            reply.accept(Replies.FOREIGN_SESSION);
+            return;
+        }
+        byte[] will = attach.will() == null ? Headers.NONE : new StoredWill(attach.will(), attach.clientId()).encode();
+        boolean grows = queue.table().session(attach.clientId()) == null
+                || will.length - attach.clientId().length() > MAX_WILL_BYTES_WITHOUT_MEMORY;
         ApiError noMemory = grows ? queue.growthRefusal((long) CONNECTION_BYTES + will.length) : null;
         if (!grows && will.length > 0) {
             noMemory = queue.trafficRefusal(will.length);
@@ -71,7 +74,10 @@ final class Connections {
                 will,
                 willDelay,
                 request.maxSessions(),
-                attach.userKey());
+                attach.userKey(),
+                queue.stream().group().supports(ClusterFeature.SAFE_DEFAULTS)
+                        ? attach.userName().current()
+                        : "");
         change(attach.clientId(), record, Replies.TAKEN_OVER, outcome -> {
             if (outcome instanceof MqttOutcome.Attached attached) {
                 attached(recipient, attached.session(), attach.window(), reply);
@@ -84,6 +90,19 @@ final class Connections {
         });
     }
 
+    /** Whether the client would erase or drain a session that another user has stored. */
+    private boolean isForeign(Attach attach) {
+        MqttSessionState session = queue.table().session(attach.clientId());
+        if (session == null) {
+            return false;
+        }
+        MqttAttachment last = session.attachment();
+        return last.expirySeconds() > 0
+                && last.expiresAt() > queue.stream().group().loop().now()
+                && attach.userName().differsFrom(last.userName())
+                && (attach.userKey().isEmpty() || !attach.userKey().equals(last.userKey()));
+    }
+
     private void attached(Recipient recipient, MqttSessionState session, int window, Consumer<Reply> reply) {
         if (!recipient.peer().isOpen()) {
             return;
@@ -91,7 +110,7 @@ final class Connections {
         Connection connection = add(recipient, session, window);
         Reply answer = Replies.attached(session, queue.id());
         // A device's "offline" will must not overwrite the "online" that it publishes once it is connected.
-        wills.afterEarlier(session.epoch(), () -> {
+        wills.afterEarlier(session.name(), session.epoch(), () -> {
             if (byClientId.get(connection.clientId()) == connection) {
                 connection.outbox().start(0, List.of());
                 reply.accept(answer);

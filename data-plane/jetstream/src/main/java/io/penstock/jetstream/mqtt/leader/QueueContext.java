@@ -54,6 +54,7 @@ final class QueueContext {
     private final WaitList logRoom;
     private final QueueSize size;
     private final QueueStorage storage;
+    private final TopicWatches topics;
     private boolean polling;
     private int unloggedSteps;
     private long chargedBytes;
@@ -64,7 +65,8 @@ final class QueueContext {
         this.stream = stream;
         this.failed = failed;
         this.size = new QueueSize(stream);
-        this.storage = new QueueStorage(stream, (record, then) -> propose(record, _ -> then.run()));
+        this.storage = new QueueStorage(stream, (excess, then) -> new Eviction(this, excess, then).start());
+        this.topics = new TopicWatches(stream);
         this.logRoom = new WaitList(stream, () -> open && unloggedSteps < MAX_UNLOGGED_STEPS);
     }
 
@@ -109,6 +111,10 @@ final class QueueContext {
 
     private ApiError sizeRefusal(long bytes, long maxBytes) {
         return LimitErrors.sessionState(stream.machine().encodedBytes() + bytes, maxBytes);
+    }
+
+    TopicWatches topics() {
+        return topics;
     }
 
     WaitList logRoom() {
@@ -169,6 +175,7 @@ final class QueueContext {
 
     /** Queues a message that comes from no session. */
     void write(MqttMessage message, Consumer<MqttOutcome> done) {
+        topics.published(message.subject());
         ApiError full = Headers.value(message.headers(), "Nats-Msg-Id") == null ? null : trafficRefusal(0);
         if (full != null && open) {
             done.accept(new MqttOutcome.Refused(full));
@@ -196,7 +203,7 @@ final class QueueContext {
         Pending pending = new Pending(true, 0, outcome -> {
             done.accept(outcome);
             storage.written(cost);
-            if (storage.exceedsGuarantee()) {
+            if (storage.mayDrop()) {
                 pollLater();
             }
         });
@@ -205,7 +212,7 @@ final class QueueContext {
         } else if (!table().needs(Long.MAX_VALUE, message.subject())) {
             byte[] empty = encoder.apply(emptied(message));
             stream.writeBeyondStorageLimit(empty, empty.length + StreamWriter.STORING_OVERHEAD, pending);
-        } else if (size.refuses(cost)) {
+        } else if (size.refuses(cost) || storage.refuses(cost)) {
             done.accept(new MqttOutcome.Refused(JsError.STREAM_STORE_FAILED.of("maximum bytes exceeded")));
         } else {
             stream.write(record, cost, pending);
@@ -225,7 +232,7 @@ final class QueueContext {
     void limitsChanged() {
         if (open) {
             storage.configure();
-            if (size.follow() || storage.exceedsGuarantee()) {
+            if (size.follow() || storage.mayDrop()) {
                 pollLater();
             }
         }
@@ -239,7 +246,7 @@ final class QueueContext {
         var _ = later(POLL_NANOS, () -> {
             polling = false;
             storage.poll();
-            if (size.follow() || storage.exceedsGuarantee()) {
+            if (size.follow() || storage.mayDrop()) {
                 pollLater();
             }
         });
@@ -294,6 +301,7 @@ final class QueueContext {
         charge(-chargedBytes);
         open = false;
         storage.close();
+        topics.close();
         timers.forEach(GroupLoop.Timer::cancel);
         timers.clear();
     }

@@ -4,17 +4,17 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.quota.QuotaKey;
-import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamStore;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 
 /**
- * Drops the oldest messages of a queue with discard old before it fills the account's storage. All amounts are bytes of
- * one replica. Owned by the loop.
+ * Decides when a queue with discard old drops messages: above its size, and before it fills the account's storage. All
+ * amounts are bytes of one replica. Owned by the loop.
  */
 final class QueueStorage {
     /** The most that the queue leaves free for the account's streams. */
@@ -23,14 +23,18 @@ final class QueueStorage {
     /** Once this much has been written during one check, publishes meet the account's limit again. */
     private static final long MAX_UNCHECKED_BYTES = 16 << 20;
 
-    private static final int MAX_DROPPED_PER_RECORD = 1_000;
+    /** An eviction looks at every message, so an excess below this part of the queue waits for its time. */
+    private static final int SLACK_PARTS = 32;
+
+    /** That time, for each message that the last eviction looked at. */
+    private static final long PAUSE_NANOS_PER_MESSAGE = 50_000;
 
     /** Only a count shows a new reservation. */
     private static final long RECOUNT_NANOS = 60_000_000_000L;
 
     private final StreamLeader stream;
     private final AccountContext account;
-    private final BiConsumer<MqttRecord, Runnable> drop;
+    private final BiConsumer<LongSupplier, Runnable> evict;
 
     /** Negative if the queue has no limit to stay within. */
     private long limit = -1;
@@ -42,14 +46,16 @@ final class QueueStorage {
 
     private long usedAtCheck;
     private long recountAt;
+    private long pauseEnd;
     private long unchecked;
     private boolean checking;
 
-    /** @param drop logs a record and calls back once it is applied */
-    QueueStorage(StreamLeader stream, BiConsumer<MqttRecord, Runnable> drop) {
+    /** @param evict is given the excess, and calls back once that is dropped */
+    QueueStorage(StreamLeader stream, BiConsumer<LongSupplier, Runnable> evict) {
         this.stream = stream;
         this.account = stream.account();
-        this.drop = drop;
+        this.evict = evict;
+        this.pauseEnd = stream.group().loop().steady();
     }
 
     /** Reads the account's limits and the queue's settings. */
@@ -69,9 +75,15 @@ final class QueueStorage {
                 : Math.floorDiv(limits.storageBytes(), Resources.times(account, config()));
     }
 
-    /** Whether a message may pass the account's limit, because older ones will be dropped for it. */
+    /** Whether a message may pass the account's limit, because others will be dropped for it. */
     boolean makesRoomFor(int bytes) {
-        return limit > 0 && bytes <= allowed() && unchecked <= MAX_UNCHECKED_BYTES;
+        return limit > 0 && bytes <= allowed() && !refuses(bytes) && unchecked <= MAX_UNCHECKED_BYTES;
+    }
+
+    /** Whether a message would be dropped even from an empty queue, or messages arrive much faster than they are dropped. */
+    boolean refuses(int bytes) {
+        long size = config().maxBytes();
+        return size > 0 && (bytes > size || (unchecked > Math.max(MAX_UNCHECKED_BYTES, size / 4) && aboveSize() > 0));
     }
 
     void written(int bytes) {
@@ -79,21 +91,33 @@ final class QueueStorage {
         if (unchecked > Math.max(guaranteedBytes(), tolerance())) {
             check();
         }
+        keepSize();
+    }
+
+    private void keepSize() {
+        if (!checking && isDue(aboveSize(), Long.MAX_VALUE)) {
+            evict(this::aboveSize);
+        }
     }
 
     /** Whether the queue holds enough that it may have to drop messages. */
-    boolean exceedsGuarantee() {
+    boolean mayDrop() {
+        return exceedsGuarantee() || aboveSize() > 0;
+    }
+
+    private boolean exceedsGuarantee() {
         return limit > 0 && store().bytes() > guaranteedBytes();
     }
 
     /** Checks the queue unless little has changed. */
     void poll() {
         if (exceedsGuarantee()
-                && (store().bytes() > allowed()
+                && (isDue(aboveAllowed(), headroom() / 4)
                         || Math.abs(used() - usedAtCheck) > tolerance()
                         || stream.group().loop().steady() - recountAt >= 0)) {
             check();
         }
+        keepSize();
     }
 
     private void check() {
@@ -107,7 +131,11 @@ final class QueueStorage {
             recountAt = stream.group().loop().steady() + RECOUNT_NANOS;
             countOthers(others -> {
                 free = Math.max(0, limit - others);
-                dropUpTo(excess() > 0 ? store().rangeEnd(store().state().firstSequence(), excess()) : 0);
+                if (isDue(aboveAllowed(), headroom() / 4)) {
+                    evict(this::aboveAllowed);
+                } else {
+                    checked();
+                }
             });
         }
     }
@@ -133,15 +161,21 @@ final class QueueStorage {
         });
     }
 
-    private void dropUpTo(long last) {
-        long first = store().state().firstSequence();
-        if (excess() <= 0 || first > last) {
-            checking = false;
-            written(0);
-            return;
-        }
-        long end = Math.min(last, store().sliceEnd(first, MAX_DROPPED_PER_RECORD));
-        drop.accept(new MqttRecord.Discard(end), () -> dropUpTo(last));
+    private boolean isDue(long excess, long maxSlack) {
+        return excess > 0
+                && (excess > Math.min(maxSlack, store().bytes() / SLACK_PARTS)
+                        || stream.group().loop().steady() - pauseEnd >= 0);
+    }
+
+    private void evict(LongSupplier excess) {
+        checking = true;
+        pauseEnd = stream.group().loop().steady() + store().state().messages() * PAUSE_NANOS_PER_MESSAGE;
+        evict.accept(excess, this::checked);
+    }
+
+    private void checked() {
+        checking = false;
+        written(0);
     }
 
     /** Ignores a count that is under way. */
@@ -156,7 +190,13 @@ final class QueueStorage {
                 : Resources.used(account, config()) / Resources.times(account, config());
     }
 
-    private long excess() {
+    /** While the cluster has nodes of 0.6.0, applying a message keeps the size. */
+    private long aboveSize() {
+        StreamConfig config = config();
+        return config.discard() == DiscardPolicy.OLD && config.maxBytes() > 0 ? store().bytes() - config.maxBytes() : 0;
+    }
+
+    private long aboveAllowed() {
         return limit > 0 ? store().bytes() - allowed() : 0;
     }
 

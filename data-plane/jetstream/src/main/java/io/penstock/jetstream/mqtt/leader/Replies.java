@@ -17,6 +17,10 @@ final class Replies {
             new Reply.Failed(Failure.TAKEN_OVER, "another connection has this client id");
     static final Reply.Failed REMOVED = new Reply.Failed(Failure.REMOVED, "an administrator removed the session");
 
+    static final Reply.Failed FOREIGN_SESSION = new Reply.Failed(
+            Failure.FOREIGN_SESSION,
+            "another user has a stored session with this client id; choose another id, or have that session removed");
+
     private Replies() {}
 
     /** @param limit the reason to give if the record met a limit */

@@ -8,14 +8,13 @@ import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient;
 import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient.Outcome;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
-import io.penstock.jetstream.mqtt.wire.Fields;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttDueWill;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
-import io.penstock.protocol.binary.ByteReader;
+import io.penstock.jetstream.state.mqtt.MqttSessionState;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttHeaders;
@@ -23,7 +22,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.function.Consumer;
 
-/** Publishes due wills at least once: each stays in the state until it is retained, queued, routed and stored. */
+/** Publishes due wills at least once: each stays in the state until it is retained, queued, routed and stored, or replaced. */
 final class Wills extends QueueTask {
     private static final int MAX_ACTIVE = 256;
     private static final int MAX_ACTIVE_BYTES = 1 << 20;
@@ -36,11 +35,19 @@ final class Wills extends QueueTask {
     /** Shorter than the wait of an attach, so that a silent stream cannot put a will behind its device's next message. */
     private static final long MAX_RETAIN_WAIT_NANOS = 1_000_000_000L;
 
-    private record Follower(long epoch, Runnable action) {}
+    private static final long RECHECK_NANOS = 250_000_000L;
+
+    private static final ApiError REPLACED = new ApiError(
+            503,
+            JsError.CLUSTER_NOT_AVAIL.code(),
+            "a newer message on its topic came before the stream had confirmed this will");
+
+    private record Follower(String clientId, long epoch, Runnable action) {}
 
     private final QueueContext queue;
     private final RetainedClient retained;
     private final LiveCopies copies;
+    private final WillOrder order;
     private final DeadLetterClient deadLetters;
     /** Each with what cancels its time limit. */
     private final LinkedHashMap<Follower, Runnable> followers = new LinkedHashMap<>();
@@ -54,6 +61,7 @@ final class Wills extends QueueTask {
         this.queue = queue;
         this.retained = retained;
         this.copies = new LiveCopies(queue);
+        this.order = new WillOrder(queue);
         this.deadLetters = new DeadLetterClient(queue.account(), queue.stream().group()::assignments);
     }
 
@@ -67,14 +75,28 @@ final class Wills extends QueueTask {
         deadLetters.close();
     }
 
-    /** Runs an action once the wills that were due before a session's epoch began are published, or take too long. */
-    void afterEarlier(long epoch, Runnable action) {
+    /**
+     * Runs an action once the wills that were due before a session's epoch began are done. If they take too long, it waits
+     * only until the client's own are published.
+     */
+    void afterEarlier(String clientId, long epoch, Runnable action) {
+        order.clientIsBack(clientId);
         if (oldest() > epoch) {
             action.run();
         } else {
-            Follower follower = new Follower(epoch, action);
-            followers.put(follower, queue.later(MAX_ATTACH_WAIT_NANOS, () -> release(follower)));
+            await(new Follower(clientId, epoch, action), MAX_ATTACH_WAIT_NANOS);
         }
+    }
+
+    private void await(Follower follower, long nanos) {
+        followers.put(follower, queue.later(nanos, () -> {
+            MqttSessionState session = queue.table().session(follower.clientId);
+            if (session != null && session.epoch() == follower.epoch && order.holdsBack(follower.clientId)) {
+                await(follower, RECHECK_NANOS);
+            } else {
+                release(follower);
+            }
+        }));
     }
 
     /** Will ids and epochs come from one counter. */
@@ -99,17 +121,20 @@ final class Wills extends QueueTask {
             release(followers.firstEntry().getKey());
             allowance.spend(8);
         }
-        Iterator<MqttDueWill> wills = queue.table().dueWills().iterator();
-        while (allowance.remains()
-                && active < MAX_ACTIVE
-                && activeBytes < MAX_ACTIVE_BYTES
-                && !copies.isFull()
-                && wills.hasNext()) {
-            MqttDueWill due = wills.next();
-            if (due.id() > lastStarted) {
-                begin(due);
-                allowance.delivered(due.message().length);
+        while (allowance.remains()) {
+            MqttDueWill added = order.addNext();
+            if (added == null) {
+                break;
             }
+            allowance.delivered(added.message().length);
+        }
+        while (allowance.remains() && active < MAX_ACTIVE && activeBytes < MAX_ACTIVE_BYTES && !copies.isFull()) {
+            MqttDueWill due = queue.table().dueWillAfter(lastStarted);
+            if (due == null) {
+                break;
+            }
+            begin(due);
+            allowance.delivered(due.message().length);
         }
         if (!allowance.remains()) {
             wake();
@@ -120,7 +145,7 @@ final class Wills extends QueueTask {
         lastStarted = due.id();
         active++;
         activeBytes += due.message().length;
-        Will will = Fields.will(new ByteReader(due.message()));
+        Will will = StoredWill.decode(due.message()).will();
         MqttMessage message = withExpiry(will);
         // A will that is queued already was retained by an earlier leader.
         if (!will.retain() || due.sequence() != 0) {
@@ -128,7 +153,7 @@ final class Wills extends QueueTask {
         } else if (removesRetained(message) || !hasStream(message)) {
             retain(will, message, 1, () -> enqueue(due, will, message));
         } else {
-            retained.delayReads(resume -> {
+            retained.delayReads(null, (resume, _) -> {
                 if (queue.isOpen()) {
                     new RetainedAfterStream(due, will, message, resume).start();
                 }
@@ -205,8 +230,9 @@ final class Wills extends QueueTask {
     }
 
     private void route(MqttDueWill due, Will will, MqttMessage message, boolean queued) {
-        Runnable done = awaitStream(due, message);
-        copies.route(message, queued, error -> routed(will, message, 1, error, done));
+        Runnable done = awaitStream(due, will, message);
+        order.get(due).published();
+        copies.route(message, queued, error -> routed(due, will, message, 1, error, done));
     }
 
     /**
@@ -214,19 +240,27 @@ final class Wills extends QueueTask {
      *
      * @return what finishes the will
      */
-    private Runnable awaitStream(MqttDueWill due, MqttMessage message) {
+    private Runnable awaitStream(MqttDueWill due, Will will, MqttMessage message) {
+        if (will.qos() > 0 && hasStream(message)) {
+            order.get(due).awaitsStream(message.subject());
+        }
         Runnable release = copies.hold(message.size());
         deactivate(due);
         wake();
         return () -> finish(due, release);
     }
 
-    private void routed(Will will, MqttMessage message, int attempt, ApiError error, Runnable done) {
+    private void routed(MqttDueWill due, Will will, MqttMessage message, int attempt, ApiError error, Runnable done) {
         if (error != null && isTemporary(error) && will.qos() > 0 && attempt < MAX_STREAM_ATTEMPTS) {
-            queue.later(
-                    RETRY_NANOS << (attempt - 1),
-                    () -> copies.repeat(message, next -> routed(will, message, attempt + 1, next, done)));
-        } else if (error == null || error.equals(LiveCopies.NO_CATALOG) || removesRetained(message)) {
+            order.get(due).awaitsStream(message.subject());
+            order.get(due)
+                    .repeatLater(
+                            RETRY_NANOS << (attempt - 1),
+                            () -> copies.repeat(message, next -> routed(due, will, message, attempt + 1, next, done)),
+                            () -> routed(due, will, message, MAX_STREAM_ATTEMPTS, REPLACED, done));
+        } else if (error == null
+                || (will.qos() == 0 && error.equals(LiveCopies.NO_CATALOG))
+                || removesRetained(message)) {
             done.run();
         } else {
             queue.countDropped(MqttDrop.PUBLISH_REJECTED, 1);
@@ -274,12 +308,12 @@ final class Wills extends QueueTask {
 
         void start() {
             MqttMessage live = liveCopy(due, will, message);
-            finish = awaitStream(due, live);
+            finish = awaitStream(due, will, live);
             Runnable cancel = queue.later(MAX_RETAIN_WAIT_NANOS, () -> decide(true));
             copies.route(live, will.qos() > 0, error -> {
                 cancel.run();
                 decide(error == null || isTemporary(error));
-                routed(will, live, 1, error, this::partDone);
+                routed(due, will, live, 1, error, this::partDone);
             });
         }
 
@@ -300,10 +334,15 @@ final class Wills extends QueueTask {
 
         private void queueIfNeeded() {
             if (will.qos() == 0) {
-                partDone();
+                published();
             } else {
-                store(due, message, _ -> partDone());
+                store(due, message, _ -> published());
             }
+        }
+
+        private void published() {
+            order.get(due).published();
+            partDone();
         }
 
         private void partDone() {
@@ -321,6 +360,7 @@ final class Wills extends QueueTask {
 
     private void finish(MqttDueWill due, Runnable release) {
         queue.propose(new MqttRecord.WillDone(due.id()), _ -> {
+            order.remove(due);
             release.run();
             wake();
         });

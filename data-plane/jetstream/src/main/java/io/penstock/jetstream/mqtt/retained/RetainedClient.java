@@ -1,5 +1,6 @@
 package io.penstock.jetstream.mqtt.retained;
 
+import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.RetainedPage;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.mqtt.link.LinkClient;
@@ -8,6 +9,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -77,22 +79,24 @@ public final class RetainedClient {
     /**
      * Makes the reads of all nodes wait for a message that may be stored soon; see {@link ReadDelays}.
      *
-     * @param done gets what ends the delay, or null if the stream is unavailable
+     * @param needsRoom unless null, a message for which the stream must have room
+     * @param done gets what ends the delay, or else an error
      */
-    public void delayReads(Consumer<Runnable> done) {
+    public void delayReads(MqttMessage needsRoom, BiConsumer<Runnable, ApiError> done) {
         long number = ++delays;
-        Runnable end = () -> link.ask(delay(RetainedWire.END_DELAY, number), ReadDelays.MAX_DELAY_NANOS, _ -> {});
-        link.ask(
-                delay(RetainedWire.BEGIN_DELAY, number),
-                TIMEOUT_NANOS,
-                reply -> done.accept(reply == null ? null : end));
+        Runnable end = () ->
+                link.ask(delay(">", RetainedWire.END_DELAY, number).toBytes(), ReadDelays.MAX_DELAY_NANOS, _ -> {});
+        ByteWriter begin = needsRoom == null
+                ? delay(">", RetainedWire.BEGIN_DELAY, number)
+                : delay(needsRoom.subject(), RetainedWire.BEGIN_DELAY, number).varint(needsRoom.size());
+        link.ask(begin.toBytes(), TIMEOUT_NANOS, reply -> {
+            ApiError error = reply == null ? UNAVAILABLE : RetainedWire.readOutcome(reply);
+            done.accept(error == null ? end : null, error);
+        });
     }
 
-    private static byte[] delay(int change, long number) {
-        return readRequest(">", RetainedPage.Cursor.BOUNDS)
-                .u8(change)
-                .varint(number)
-                .toBytes();
+    private static ByteWriter delay(String subject, int change, long number) {
+        return readRequest(subject, RetainedPage.Cursor.BOUNDS).u8(change).varint(number);
     }
 
     private static ByteWriter readRequest(String pattern, RetainedPage.Cursor from) {

@@ -14,16 +14,27 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.storage.StreamStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /** Serves {@link RetainedClient}s on the leader of the retained messages' stream. Owned by the stream's loop. */
 public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
+    /** No topic has this subject. */
+    private static final String UNUSED_SUBJECT = "$#";
+
+    /** Covers what a message's record has besides {@code MqttMessage.size}, including the header of its expiry. */
+    private static final int RECORD_BYTES = 48;
+
     private final StreamLeader stream;
     private final LinkServer server;
     private final Map<Peer, RetainedReads> reads = new HashMap<>();
     private final ReadDelays delays;
+
+    /** Whether this leader has been refused a message. Only then is it worth a record to ask for room. */
+    private boolean wasRefused;
 
     public RetainedLeader(StreamLeader stream) {
         this.stream = stream;
@@ -60,15 +71,18 @@ public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
     @Override
     public void request(Peer peer, ByteReader body, Consumer<byte[]> reply) {
         int kind = body.u8();
+        Change change = new Change(peer, error -> {
+            wasRefused |= error != null;
+            reply.accept(RetainedWire.outcome(error));
+        });
         switch (kind) {
-            case RetainedWire.STORE -> store(body, new Change(peer, reply));
-            case RetainedWire.DELETE -> delete(body.latin(), new Change(peer, reply));
+            case RetainedWire.STORE -> store(body, change);
+            case RetainedWire.DELETE -> delete(body.latin(), change);
             case RetainedWire.READ -> {
                 RetainedReads ofPeer = reads.get(peer);
                 RetainedReads.Read read = new RetainedReads.Read(body.latin(), RetainedWire.readCursor(body), reply);
                 if (body.hasMore()) {
-                    delay(body.u8(), new ReadDelays.Id(peer.node(), body.varint()));
-                    reply.accept(RetainedWire.outcome(null));
+                    delay(read.pattern(), body, change);
                 } else {
                     delays.afterOpen(() -> stream.afterPending(() -> ofPeer.add(read)));
                 }
@@ -77,11 +91,36 @@ public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
         }
     }
 
-    private void delay(int change, ReadDelays.Id id) {
-        if (change == RetainedWire.BEGIN_DELAY) {
+    private void delay(String subject, ByteReader body, Change change) {
+        boolean begins = body.u8() == RetainedWire.BEGIN_DELAY;
+        ReadDelays.Id id = new ReadDelays.Id(change.peer.node(), body.varint());
+        if (begins) {
             delays.begin(id);
         } else {
             delays.end(id);
+        }
+        if (!body.hasMore()) {
+            change.answer(null);
+            return;
+        }
+        checkRoom(subject, (int) body.varint(), new Change(change.peer, error -> {
+            if (error != null) {
+                delays.end(id);
+            }
+            change.answer(error);
+        }));
+    }
+
+    /** A record that changes nothing meets the same limits of storage as a message of this size. */
+    private void checkRoom(String subject, int bytes, Change change) {
+        StreamStore store = stream.machine().store();
+        long most = stream.machine().config().maxMsgs();
+        if (most > 0 && store.state().messages() >= most && store.subject(subject) == null) {
+            change.answer(JsError.STREAM_STORE_FAILED.of("maximum messages exceeded"));
+        } else if (wasRefused) {
+            stream.write(purge(UNUSED_SUBJECT), bytes + RECORD_BYTES + StreamWriter.STORING_OVERHEAD, change);
+        } else {
+            change.answer(null);
         }
     }
 
@@ -99,19 +138,18 @@ public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
     private void delete(String subject, Change change) {
         stream.quota().afterWaiting(() -> {
             if (change.peer.isOpen()) {
-                ByteWriter record =
-                        new ByteWriter(64).u8(RecordType.PURGE.code()).varint(stream.id());
-                stream.write(
-                        new PurgeRecord(SubjectFilter.of(subject), 0, 0, 0)
-                                .write(record)
-                                .toBytes(),
-                        0,
-                        change);
+                stream.write(purge(subject), 0, change);
             }
         });
     }
 
-    private record Change(Peer peer, Consumer<byte[]> reply) implements Waiter {
+    private byte[] purge(String subject) {
+        ByteWriter record = new ByteWriter(64).u8(RecordType.PURGE.code()).varint(stream.id());
+        return new PurgeRecord(SubjectFilter.of(subject), 0, 0, 0).write(record).toBytes();
+    }
+
+    /** @param reply gets null for success */
+    private record Change(Peer peer, Consumer<ApiError> reply) implements Waiter {
         @Override
         public void applied(ApplyResult result) {
             switch (result) {
@@ -123,7 +161,7 @@ public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
         }
 
         private void answer(ApiError error) {
-            reply.accept(RetainedWire.outcome(error));
+            reply.accept(error);
         }
 
         @Override

@@ -17,7 +17,10 @@ final class RetainedWire {
     /** Followed by a pattern and a cursor. The reply is a page, or empty if the store cannot be read. */
     static final int READ = 3;
 
-    /** These follow the cursor of a READ, with the number of a delay. */
+    /**
+     * These follow the cursor of a READ, with the number of a delay. A beginning may add the size of a message for the
+     * READ's subject, and then gets an error if there is no room for it.
+     */
     static final int BEGIN_DELAY = 1;
 
     static final int END_DELAY = 2;

@@ -4,6 +4,7 @@ import io.penstock.broker.mqtt.port.Acknowledgement;
 import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.TopicSubscription;
+import io.penstock.broker.mqtt.port.UserName;
 import io.penstock.broker.mqtt.port.Will;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -15,8 +16,13 @@ import java.util.function.Function;
 /** Encodes the values that several messages share. */
 public final class Fields {
     /** The positions in these lists are the codes on the wire, so new values go at the end. */
-    static final List<Failure> FAILURES =
-            List.of(Failure.UNAVAILABLE, Failure.LIMIT, Failure.REJECTED, Failure.TAKEN_OVER, Failure.REMOVED);
+    static final List<Failure> FAILURES = List.of(
+            Failure.UNAVAILABLE,
+            Failure.LIMIT,
+            Failure.REJECTED,
+            Failure.TAKEN_OVER,
+            Failure.REMOVED,
+            Failure.FOREIGN_SESSION);
 
     static final List<Acknowledgement> ACKS =
             List.of(Acknowledgement.PUBACK, Acknowledgement.PUBREC, Acknowledgement.PUBCOMP, Acknowledgement.DISCARD);
@@ -45,6 +51,15 @@ public final class Fields {
                 .bool(value.noLocal())
                 .bool(value.retainAsPublished())
                 .varint(value.identifier());
+    }
+
+    static ByteWriter write(ByteWriter out, UserName name) {
+        return writeList(out.text(name.current()), name.former(), ByteWriter::text);
+    }
+
+    /** A node of 0.6.0 ends its request before the name. */
+    static UserName userName(ByteReader in) {
+        return in.hasMore() ? new UserName(in.text(), list(in, ByteReader::text)) : UserName.UNKNOWN;
     }
 
     static <T> ByteWriter writeList(ByteWriter out, List<T> values, BiConsumer<ByteWriter, T> writer) {

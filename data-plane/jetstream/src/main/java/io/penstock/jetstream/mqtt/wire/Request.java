@@ -53,16 +53,15 @@ public sealed interface Request {
 
     default byte[] encode() {
         ByteWriter out = switch (this) {
-            case Connect(long _, Attach a, int maxSessions) ->
-                Fields.write(
-                                begin(1, 0)
-                                        .text(a.clientId())
-                                        .bool(a.cleanStart())
-                                        .varint(a.expirySeconds())
-                                        .varint(a.window()),
-                                a.will())
-                        .varint(maxSessions)
-                        .text(a.userKey());
+            case Connect(long _, Attach a, int maxSessions) -> {
+                ByteWriter head = begin(1, 0)
+                        .text(a.clientId())
+                        .bool(a.cleanStart())
+                        .varint(a.expirySeconds())
+                        .varint(a.window());
+                yield Fields.write(
+                        Fields.write(head, a.will()).varint(maxSessions).text(a.userKey()), a.userName());
+            }
             case Resume r ->
                 Fields.writeList(
                         begin(2, 0).text(r.clientId).varint(r.window).varint(r.lastSequence),
@@ -96,7 +95,9 @@ public sealed interface Request {
         int maxSessions = (int) in.varint();
         String userKey = in.text();
         return new Connect(
-                connection, new Attach(clientId, cleanStart, expirySeconds, window, will, userKey), maxSessions);
+                connection,
+                new Attach(clientId, cleanStart, expirySeconds, window, will, userKey, Fields.userName(in)),
+                maxSessions);
     }
 
     static Request decode(ByteReader in) {

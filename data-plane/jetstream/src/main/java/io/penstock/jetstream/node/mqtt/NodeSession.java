@@ -14,7 +14,6 @@ import io.penstock.broker.mqtt.port.SessionListener;
 import io.penstock.broker.mqtt.port.TopicSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.loop.OnLoop;
-import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.mqtt.wire.OpenDeliveries;
 import io.penstock.jetstream.mqtt.wire.Push;
@@ -248,27 +247,32 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
     }
 
     @Override
-    public void delayRetainedReads(Consumer<Result<Runnable>> done) {
-        ifOpen(() -> links.retained().delayReads(end -> {
-            if (end == null) {
+    public void delayRetainedReads(MqttMessage needsRoom, Consumer<Result<Runnable>> done) {
+        ifOpen(() -> links.retained().delayReads(needsRoom, (end, error) -> {
+            if (error == null) {
+                done.accept(new Result.Done<>(() -> links.loop().execute(end)));
+            } else if (RetainedClient.UNAVAILABLE.equals(error)) {
                 timeOut();
             } else {
-                done.accept(new Result.Done<>(() -> links.loop().execute(end)));
+                done.accept(new Result.Failed<>(failure(error), error.description()));
             }
         }));
     }
 
     @Override
     public void keep(DeadLetter letter, Consumer<Result<Void>> done) {
-        ifOpen(() -> links.deadLetters().keep(letter, outcome -> {
-            if (outcome == DeadLetterClient.Outcome.DISCARDED) {
-                links.count(Loss.DEAD_LETTER_DISCARDED);
-            }
-            done.accept(
-                    outcome == DeadLetterClient.Outcome.UNKNOWN
-                            ? new Result.Failed<>(Failure.UNAVAILABLE, NO_LEADER)
-                            : Result.OK);
-        }));
+        ifOpen(() -> links.deadLetters()
+                .keep(
+                        letter,
+                        outcome -> done.accept(
+                                switch (outcome) {
+                                    case KEPT -> Result.OK;
+                                    case DISCARDED ->
+                                        new Result.Failed<>(
+                                                Failure.LIMIT,
+                                                letter.detail() + "; the dead letters have no room for the message");
+                                    case UNKNOWN -> new Result.Failed<>(Failure.UNAVAILABLE, NO_LEADER);
+                                })));
     }
 
     private long ttlSeconds(MqttMessage message) {

@@ -47,6 +47,10 @@ public final class MqttApplier {
                 table.discard(discard.lastSequence(), now);
                 yield Status.DONE;
             }
+            case MqttRecord.Evict evict -> {
+                table.evict(evict.sequences(), now);
+                yield Status.DONE;
+            }
             case MqttRecord.Dropped dropped -> {
                 table.countDropped(dropped.reason(), dropped.count(), now);
                 yield Status.DONE;
@@ -122,7 +126,8 @@ public final class MqttApplier {
                 record.expirySeconds(),
                 record.will(),
                 record.willDelaySeconds(),
-                record.userKey());
+                record.userKey(),
+                record.userName());
         if (kept != null) {
             return new MqttOutcome.Attached(table.attach(kept, attachment));
         }

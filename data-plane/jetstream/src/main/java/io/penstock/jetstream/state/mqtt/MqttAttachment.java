@@ -14,6 +14,7 @@ import java.util.List;
  * @param since when it began or ended, in nanoseconds since 1970
  * @param will empty when there is none, or it has become due
  * @param userKey the subject of the client's JWT; empty if unknown
+ * @param userName whom the session belongs to; empty if unknown
  */
 @SuppressWarnings("ArrayRecordComponent") // The bytes are never changed or compared.
 public record MqttAttachment(
@@ -25,7 +26,8 @@ public record MqttAttachment(
         long expirySeconds,
         byte[] will,
         long willDelaySeconds,
-        String userKey) {
+        String userKey,
+        String userName) {
     private static final byte[] EMPTY = {};
     private static final int MAX_RECENT_NODES = 4;
 
@@ -33,17 +35,18 @@ public record MqttAttachment(
     private static final int HAS_OWNER = 1;
 
     private static final int HAS_USER = 2;
+    private static final int HAS_NAME = 4;
 
     /** The largest interval of MQTT 5, which means for ever. */
     private static final long ENDLESS_SECONDS = 0xFFFF_FFFFL;
 
     /** A shared group has no connection and never expires. */
     static MqttAttachment ofGroup(long epoch, long now) {
-        return new MqttAttachment(epoch, null, List.of(), false, now, ENDLESS_SECONDS, EMPTY, 0, "");
+        return new MqttAttachment(epoch, null, List.of(), false, now, ENDLESS_SECONDS, EMPTY, 0, "", "");
     }
 
     MqttAttachment ended(long now, long expiry) {
-        return new MqttAttachment(epoch, null, recent, resumed, now, expiry, will, willDelaySeconds, userKey);
+        return new MqttAttachment(epoch, null, recent, resumed, now, expiry, will, willDelaySeconds, userKey, userName);
     }
 
     List<MqttOwner> recentWith(MqttOwner next) {
@@ -61,7 +64,7 @@ public record MqttAttachment(
     }
 
     MqttAttachment withoutWill() {
-        return new MqttAttachment(epoch, owner, recent, resumed, since, expirySeconds, EMPTY, 0, userKey);
+        return new MqttAttachment(epoch, owner, recent, resumed, since, expirySeconds, EMPTY, 0, userKey, userName);
     }
 
     /** When the session ends; {@link Long#MAX_VALUE} while it is connected or if it never does. */
@@ -79,7 +82,10 @@ public record MqttAttachment(
     }
 
     void encode(ByteWriter out) {
-        out.varint(epoch).u8((owner == null ? 0 : HAS_OWNER) | (userKey.isEmpty() ? 0 : HAS_USER));
+        out.varint(epoch)
+                .u8((owner == null ? 0 : HAS_OWNER)
+                        | (userKey.isEmpty() ? 0 : HAS_USER)
+                        | (userName.isEmpty() ? 0 : HAS_NAME));
         if (owner != null) {
             owner.encode(out);
         }
@@ -88,6 +94,9 @@ public record MqttAttachment(
         out.block(will).varint(willDelaySeconds);
         if (!userKey.isEmpty()) {
             out.text(userKey);
+        }
+        if (!userName.isEmpty()) {
+            out.text(userName);
         }
     }
 
@@ -103,6 +112,7 @@ public record MqttAttachment(
                 in.varint(),
                 in.block(),
                 in.varint(),
-                (flags & HAS_USER) != 0 ? in.text() : "");
+                (flags & HAS_USER) != 0 ? in.text() : "",
+                (flags & HAS_NAME) != 0 ? in.text() : "");
     }
 }

@@ -47,6 +47,7 @@ public sealed interface MqttRecord {
      * @param will opaque here; empty for none
      * @param maxSessions the account's bound on sessions and shared groups
      * @param userKey empty if unknown
+     * @param userName empty if unknown, and while the cluster has nodes of 0.6.0
      */
     record Attach(
             String clientId,
@@ -56,7 +57,8 @@ public sealed interface MqttRecord {
             byte[] will,
             long willDelaySeconds,
             int maxSessions,
-            String userKey)
+            String userKey,
+            String userName)
             implements MqttRecord {
         public Attach(
                 String clientId,
@@ -66,20 +68,24 @@ public sealed interface MqttRecord {
                 byte[] will,
                 long willDelaySeconds,
                 int maxSessions) {
-            this(clientId, owner, cleanStart, expirySeconds, will, willDelaySeconds, maxSessions, "");
+            this(clientId, owner, cleanStart, expirySeconds, will, willDelaySeconds, maxSessions, "", "");
         }
 
         @Override
         public void encode(ByteWriter out) {
-            out.u8(userKey.isEmpty() ? 1 : 17).text(clientId);
+            int code = !userName.isEmpty() ? 18 : userKey.isEmpty() ? 1 : 17;
+            out.u8(code).text(clientId);
             owner.encode(out);
             out.bool(cleanStart)
                     .varint(expirySeconds)
                     .block(will)
                     .varint(willDelaySeconds)
                     .varint(maxSessions);
-            if (!userKey.isEmpty()) {
+            if (code != 1) {
                 out.text(userKey);
+            }
+            if (code == 18) {
+                out.text(userName);
             }
         }
     }
@@ -192,7 +198,15 @@ public sealed interface MqttRecord {
         }
     }
 
-    /** Removes the messages up to a sequence, and counts those that were still needed. */
+    /** Removes these messages, and counts those that were still needed. */
+    record Evict(List<Long> sequences) implements MqttRecord {
+        @Override
+        public void encode(ByteWriter out) {
+            Lists.encode(out.u8(19), sequences, out::varint);
+        }
+    }
+
+    /** {@link Evict} while the cluster has nodes of 0.6.0: it takes all messages up to a sequence. */
     record Discard(long lastSequence) implements MqttRecord {
         @Override
         public void encode(ByteWriter out) {
@@ -226,7 +240,7 @@ public sealed interface MqttRecord {
     static MqttRecord decode(ByteReader in) {
         int code = in.u8();
         return switch (code) {
-            case 1, 17 ->
+            case 1, 17, 18 ->
                 new Attach(
                         in.text(),
                         MqttOwner.decode(in),
@@ -235,7 +249,8 @@ public sealed interface MqttRecord {
                         in.block(),
                         in.varint(),
                         (int) in.varint(),
-                        code == 1 ? "" : in.text());
+                        code == 1 ? "" : in.text(),
+                        code == 18 ? in.text() : "");
             case 2 -> new Detach(in.varint(), in.varint(), in.bool(), in.varint() - 1);
             case 3 ->
                 new Subscribe(in.varint(), in.varint(), Lists.decode(in, MqttSubscription::decode), (int) in.varint());
@@ -258,6 +273,7 @@ public sealed interface MqttRecord {
                         Lists.decode(in, ByteReader::text),
                         (int) in.varint());
             case 16 -> new Drained(in.varint(), in.varint(), in.varint());
+            case 19 -> new Evict(Lists.decode(in, ByteReader::varint));
             default ->
                 throw new IllegalStateException("MQTT record of unknown kind " + code + ": written by a newer version");
         };

@@ -169,6 +169,10 @@ public final class MqttSessionState {
                 MqttStep.Kind.of((int) inFlight.get(at, KIND)), inFlight.get(at, 0), (int) inFlight.get(at, PACKET_ID));
     }
 
+    boolean isInFlight(long sequence) {
+        return inFlight.contains(sequence);
+    }
+
     public int inFlightCount() {
         return inFlight.size();
     }
@@ -264,6 +268,7 @@ public final class MqttSessionState {
                 + ENCODED_FIXED_BYTES
                 + name.length()
                 + attachment.userKey().length()
+                + attachment.userName().length()
                 + attachment.will().length
                 + subscriptionBytes;
     }

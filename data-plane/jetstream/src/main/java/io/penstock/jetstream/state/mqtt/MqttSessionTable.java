@@ -129,6 +129,12 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
         return Collections.unmodifiableCollection(wills);
     }
 
+    /** The oldest due will with a higher id, or null. */
+    public MqttDueWill dueWillAfter(long id) {
+        Iterator<MqttDueWill> later = wills.from(id + 1);
+        return later.hasNext() ? later.next() : null;
+    }
+
     public MqttDueWill dueWill(long id) {
         return wills.get(id);
     }
@@ -168,6 +174,11 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
     /** The layouts of the filters that messages are queued for. */
     public Set<WildcardLayout> layouts() {
         return interest.layouts();
+    }
+
+    /** Begins to look for the messages that a full queue gives up first. */
+    public EvictionOrder evictionOrder(long bytes) {
+        return new EvictionOrder(this, interest, store, bytes);
     }
 
     /** Counts a message that a limit is about to remove, if it is still needed. */
@@ -215,6 +226,16 @@ public final class MqttSessionTable implements OptionalState, MessageHolder {
 
     void discard(long lastSequence, long now) {
         long needed = sweep.removeUpTo(lastSequence);
+        if (needed > 0) {
+            countDropped(MqttDrop.QUEUE_FULL, needed, now);
+        }
+    }
+
+    void evict(List<Long> sequences, long now) {
+        long needed = 0;
+        for (long sequence : sequences) {
+            needed += sweep.remove(sequence) ? 1 : 0;
+        }
         if (needed > 0) {
             countDropped(MqttDrop.QUEUE_FULL, needed, now);
         }

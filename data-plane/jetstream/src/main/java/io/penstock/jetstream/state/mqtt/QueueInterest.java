@@ -10,6 +10,20 @@ import java.util.Set;
 
 /** Tells whether any session needs a queued message, without visiting the sessions. It is derived from them. */
 final class QueueInterest {
+
+    /** More readers than this are not visited one by one. */
+    static final int MAX_VISITED_READERS = 16;
+
+    private static final int KEYS_PER_SESSION = 2 * MqttSessionState.MAX_FILTERS;
+
+    /** Is told who may need a message. */
+    interface Holders {
+        /** @param unsent false if the session's cursor has passed the message, so that it can only be in flight */
+        void session(long id, boolean unsent);
+
+        /** The many sessions that subscribe to a pattern. */
+        void crowd(String pattern);
+    }
     /**
      * The open subscriptions with one pattern, or the ended ones.
      *
@@ -36,6 +50,32 @@ final class QueueInterest {
                 || index.anyMatching(
                         subject,
                         pattern -> pattern.needs(sequence) && !MqttSubscription.excludes(pattern.text, subject));
+    }
+
+    void visitHolders(long sequence, String subject, Holders holders) {
+        boolean sent = inFlight.contains(sequence);
+        index.anyMatching(subject, pattern -> {
+            if ((sent || pattern.needs(sequence)) && !MqttSubscription.excludes(pattern.text, subject)) {
+                visitReaders(pattern, sequence, sent, holders);
+            }
+            return false;
+        });
+    }
+
+    private static void visitReaders(Pattern pattern, long sequence, boolean sent, Holders holders) {
+        LongTable readers = pattern.readers;
+        int count = 0;
+        for (int at = readers.first();
+                at != LongTable.NONE && (sent || readers.get(at, 0) <= sequence);
+                at = readers.next(at)) {
+            if (++count > MAX_VISITED_READERS) {
+                holders.crowd(pattern.text);
+                return;
+            }
+        }
+        for (int at = readers.first(); count > 0; at = readers.next(at), count--) {
+            holders.session(readers.get(at, 1) / KEYS_PER_SESSION, readers.get(at, 0) <= sequence);
+        }
     }
 
     Set<WildcardLayout> layouts() {
@@ -122,6 +162,6 @@ final class QueueInterest {
     }
 
     private static long firstKey(MqttSessionState session) {
-        return session.id() * 2 * MqttSessionState.MAX_FILTERS;
+        return session.id() * KEYS_PER_SESSION;
     }
 }

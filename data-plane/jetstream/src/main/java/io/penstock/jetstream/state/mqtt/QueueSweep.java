@@ -39,10 +39,19 @@ final class QueueSweep {
         for (long sequence = store.nextSequence(SubjectFilter.ALL, 1, last);
                 sequence != 0;
                 sequence = store.nextSequence(SubjectFilter.ALL, sequence + 1, last)) {
-            String subject = store.subjectOf(sequence);
-            needed += interest.needs(sequence, subject) ? 1 : 0;
-            remover.accept(subject, sequence);
+            needed += remove(sequence) ? 1 : 0;
         }
+        return needed;
+    }
+
+    /** Removes a message if it is there, and returns whether it was still needed. */
+    boolean remove(long sequence) {
+        String subject = store.subjectOf(sequence);
+        if (subject == null) {
+            return false;
+        }
+        boolean needed = interest.needs(sequence, subject);
+        remover.accept(subject, sequence);
         return needed;
     }
 
