@@ -1,5 +1,5 @@
 // Stores each line of standard input as a task, once, and retries if it must.
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { jetstream, JetStreamApiError } from '@nats-io/jetstream';
@@ -32,7 +32,7 @@ const { NATS_URL, NATS_CREDS } = process.env;
 if (!NATS_URL || !NATS_CREDS) throw new Error('set NATS_URL and NATS_CREDS');
 const connection = await connect({
   servers: NATS_URL.split(','),
-  authenticator: credsAuthenticator(await readFile(NATS_CREDS)),
+  authenticator: credsAuthenticator(() => readFileSync(NATS_CREDS)),
   maxReconnectAttempts: -1,
 });
 const js = jetstream(connection);

@@ -1,5 +1,5 @@
 // Processes tasks until it is stopped, and acknowledges each one after its work is done.
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { jetstream } from '@nats-io/jetstream';
 import { connect, credsAuthenticator } from '@nats-io/transport-node';
 
@@ -16,7 +16,7 @@ const { NATS_URL, NATS_CREDS } = process.env;
 if (!NATS_URL || !NATS_CREDS) throw new Error('set NATS_URL and NATS_CREDS');
 const connection = await connect({
   servers: NATS_URL.split(','),
-  authenticator: credsAuthenticator(await readFile(NATS_CREDS)),
+  authenticator: credsAuthenticator(() => readFileSync(NATS_CREDS)),
   maxReconnectAttempts: -1,
 });
 const consumer = await jetstream(connection).consumers.get('TASKS', 'workers');

@@ -25,6 +25,7 @@ func main() {
 		"drain-queue":      drainQueue,
 		"drain-jobs":       drainJobs,
 		"idle":             idle,
+		"steady":           steady,
 	}
 	if len(os.Args) != 2 || programs[os.Args[1]] == nil || os.Getenv("NATS_URL") == "" {
 		fmt.Fprintln(os.Stderr, "set NATS_URL and name one program")
@@ -42,6 +43,9 @@ func connect(variable string) *nats.Conn {
 	var options []nats.Option
 	if file := os.Getenv("NATS_CREDS"); file != "" {
 		options = append(options, nats.UserCredentials(file))
+	}
+	if file := os.Getenv("NATS_TOKEN_FILE"); file != "" {
+		options = append(options, nats.TokenHandler(func() string { return string(must(os.ReadFile(file))) }))
 	}
 	return must(nats.Connect(cmp.Or(os.Getenv(variable), os.Getenv("NATS_URL")), options...))
 }

@@ -171,6 +171,15 @@ public final class ClientConnection extends UserConnection {
     }
 
     @Override
+    protected byte[] lastWord(ClosedReason reason, String error) {
+        boolean loginEnded = error != null
+                && account() != null
+                && (reason == ClosedReason.REVOKED || reason == ClosedReason.AUTHENTICATION_FAILURE);
+        return super.lastWord(
+                reason, loginEnded ? ErrorText.loginEnded(error, request().language()) : error);
+    }
+
+    @Override
     protected byte[] explain(ClosedReason reason) {
         return ErrorText.line(ErrorText.cutOff(
                 isSlow(reason) ? ErrorText.SLOW_CONSUMER : reason.text(),

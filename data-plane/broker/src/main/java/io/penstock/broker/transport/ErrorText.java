@@ -32,6 +32,8 @@ public final class ErrorText {
     public static final String SUBSCRIPTION_MEMORY =
             SUBSCRIPTIONS + ": the account holds most of the memory for subscriptions on this node";
 
+    private static final String REVOKED = "User Authentication Revoked";
+
     /** Client libraries that close for good after an error that they do not know. */
     private static final Set<String> STRICT_LANGUAGES = Set.of("go", "python3", "C");
 
@@ -50,6 +52,20 @@ public final class ErrorText {
     /** As {@link #cutOff}, for the errors of limits, which nats.go knows. */
     public static String limit(String text, String language) {
         return "go".equals(language) ? text : cutOff(text, language);
+    }
+
+    /**
+     * The error for a live client whose login has ended. The client must reconnect, because its secret may have been
+     * replaced. After {@link #AUTHORIZATION}, nats.py closes for good at once, and nats.js does so the second time.
+     *
+     * @param language from the client's CONNECT, or null
+     */
+    public static String loginEnded(String text, String language) {
+        return switch (language) {
+            case "python3", "C" -> cutOff(REVOKED, language);
+            case "nats.js", "nats.ws" -> REVOKED;
+            case null, default -> text;
+        };
     }
 
     public static byte[] line(String text) {

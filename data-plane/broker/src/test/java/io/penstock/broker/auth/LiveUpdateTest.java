@@ -45,6 +45,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LiveUpdateTest {
     @TempDir
@@ -142,6 +144,38 @@ class LiveUpdateTest {
                 dial(broker.port(), encode(claims(user, account, UserLimits.UNLIMITED), account), user)) {
             assertThat(again.next()).isEqualTo("-ERR 'Authorization Violation'");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "go, User Authentication Revoked, Authorization Violation",
+        "java, User Authentication Revoked, Authorization Violation",
+        "nats.js, User Authentication Revoked, User Authentication Revoked",
+        "nats.ws, User Authentication Revoked, User Authentication Revoked",
+        "python3, Permissions Violation: User Authentication Revoked, Permissions Violation: User Authentication Revoked"
+    })
+    void aRotationEndsWithAnErrorAfterWhichTheLibraryReconnects(String language, String revoked, String keyRemoved)
+            throws Exception {
+        push(account().build());
+        try (TestingWire byKey = admitted(key, language);
+                TestingWire byAccount = admitted(account, language)) {
+            push(account().signingKeys(List.of()).build());
+            assertThat(byKey.next()).isEqualTo("-ERR '" + keyRemoved + "'");
+            assertThat(byKey.isClosed()).isTrue();
+
+            push(account().revocations(Map.of(user.publicKey(), now() + 1)).build());
+            assertThat(byAccount.next()).isEqualTo("-ERR '" + revoked + "'");
+            assertThat(byAccount.isClosed()).isTrue();
+        }
+    }
+
+    private TestingWire admitted(NKeyPair signer, String language) throws Exception {
+        TestingWire wire = TestingWire.open(broker.port());
+        String jwt = encode(claims(user, account, UserLimits.UNLIMITED), signer);
+        wire.send("CONNECT {\"verbose\":false,\"lang\":\"%s\",%s}"
+                .formatted(language, TestingOperator.login(jwt, user, wire.nonce())));
+        wire.flush();
+        return wire;
     }
 
     @Test
