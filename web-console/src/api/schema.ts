@@ -11473,6 +11473,11 @@ export interface components {
              * @example 72h
              */
             overlap?: string;
+            /**
+             * @description Only this credential of the user ends. Default: all earlier ones.
+             * @example iss_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            replaces?: string;
             /** @description At most one JWT is issued for a user and this key, ever; later calls get its metadata with `code` secret_already_delivered. */
             issue_key?: string;
             /**

@@ -54,6 +54,29 @@ class PasswordsTest extends PlanTest {
     }
 
     @Test
+    void aRotationThatNamesACredentialLeavesTheUsersOthers() {
+        Answer first = post(credentials, APP);
+        String user = "/v1/users/" + first.text("user.id");
+        String second = post(user + "/actions/issue", Map.of()).text("issuance.id");
+        String foreign = post(credentials, Map.of("name", "other")).text("issuance.id");
+
+        for (String wrong : new String[] {foreign, "", "iss_1"}) {
+            assertThat(post(user + "/actions/rotate", Map.of("replaces", wrong))
+                            .body()
+                            .toString())
+                    .contains("a credential of this user");
+        }
+        succeeded(post(user + "/actions/rotate", Map.of("replaces", second)));
+        assertThat(stateOf(second)).isEqualTo("revoked");
+        assertThat(stateOf(first.text("issuance.id"))).isEqualTo("active");
+        assertThat(stateOf(foreign)).isEqualTo("active");
+    }
+
+    private String stateOf(String issuance) {
+        return tenant.api().get("/v1/issuances/" + issuance).text("state");
+    }
+
+    @Test
     void aRevokedPasswordIsReplacedByAPassword() {
         Answer leaked = post(credentials, APP);
         succeeded(post("/v1/issuances/" + leaked.text("issuance.id") + "/actions/revoke", Map.of()));

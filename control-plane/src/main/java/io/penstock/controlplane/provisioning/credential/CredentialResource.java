@@ -21,6 +21,7 @@ import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -194,6 +195,9 @@ public class CredentialResource {
                             + " \"90s\", \"15m\", \"72h\", \"1h30m\".",
                     format = "duration-go")
             String overlap,
+
+            @Doc(value = "Only this credential of the user ends. Default: all earlier ones.", id = "iss")
+            String replaces,
 
             @Doc("At most one JWT is issued for a user and this key, ever; later calls get its metadata "
                     + "with `code` secret_already_delivered.")
@@ -433,8 +437,11 @@ public class CredentialResource {
         Duration overlap = form.overlap() == null
                 ? Duration.ZERO
                 : Issuing.span("overlap", form.overlap(), Duration.ZERO, LONGEST_OVERLAP, "from 0s to 720h");
+        if (form.replaces() != null && !caller.onResource(id, _ -> issuances.isOfUser(form.replaces(), id))) {
+            throw ProblemException.invalid("replaces", "not_found", "the id of a credential of this user");
+        }
         return issueOnce(id, options, body, () -> {
-            List<String> earlier = issuing.openOf(id);
+            List<String> earlier = form.replaces() == null ? issuing.openOf(id) : List.of(form.replaces());
             Issuing.Result result = issuing.issue(id, options);
             if (result.jwt() != null) {
                 retire(id, result.user().accountId(), earlier, overlap);

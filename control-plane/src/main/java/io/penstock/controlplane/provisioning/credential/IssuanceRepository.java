@@ -17,6 +17,10 @@ public class IssuanceRepository extends TenantRepository<IssuanceEntity> {
         return list("userId = ?1 and state = 'issued' order by id", userId);
     }
 
+    boolean isOfUser(String id, String userId) {
+        return count("id = ?1 and userId = ?2", id, userId) > 0;
+    }
+
     /** The user's newest credential, even if it is revoked or has expired. */
     Optional<IssuanceEntity> last(String userId) {
         return find("userId = ?1 and jti is not null order by issuedAt desc, id desc", userId)
