@@ -79,19 +79,6 @@ var changedTogether = map[string]string{
 	"dead letters": streamOf("JOBS", `"jobs.>"«|, "failed.old"»`) + streamOf("FAILED", `"failed.«old|new»"`) +
 		consumerOf("JOBS", "worker", `dead_letter_subject = "failed.«old|new»"`, "max_deliver = 3"),
 
-	"what refers to a destroyed object": streamOf("S", `"s.>"`) + "«" + schemaOf("first") + "|»" + schemaOf("second") + `
-resource "penstock_schema_bindings" "b" {
-  account  = penstock_account.a.id
-  stream   = penstock_stream.S.name
-  bindings = [{ filter = "s.>", schema = penstock_schema.«first|second».name }]
-}
-«resource "penstock_notification_channel" "c" {
-  name  = "together-SUFFIX"
-  type  = "email"
-  email = "ops@example.com"
-}|»
-` + in("alert_rule", "r", "channels = [«penstock_notification_channel.c.id|»]"),
-
 	"names and counts": otherAccount("b", "limits = { jetstream = { streams = «2|1» }, exports = 1 }") +
 		inOther("b", streamOf("KEPT", `"kept"`)) + "«" + inOther("b", streamOf("GONE", `"gone"`)) + "|»" +
 		"«" + inOther("b", sharedWith("old", "old")) + "|" + inOther("b", sharedWith("new", "new")) + "»" +
@@ -133,53 +120,36 @@ func TestAccAnAccountShrinksWithItsStream(t *testing.T) {
 	f.mustHaveNoChanges()
 }
 
-// A deletion is postponed only where the same provider process sends it later and no successor needs the name.
-func TestAccAChannelInUseStaysInTheState(t *testing.T) {
+func TestAccAnObjectInUseStaysInTheState(t *testing.T) {
 	t.Parallel()
-	const channel = `
+	objects := schemaOf("first") + `
 resource "penstock_notification_channel" "c" {
-  provider = penstock
-  name     = "kept-SUFFIX"
-  type     = "email"
-  email    = "ops@example.com"
+  name  = "kept-SUFFIX"
+  type  = "email"
+  email = "ops@example.com"
 }
 `
-	config := "provider \"penstock\" { alias = \"other\" }\n«" + channel + "|»" +
-		in("alert_rule", "r", "channels = [«penstock_notification_channel.c.id|»]")
-	f, _, _, with := begin(t, before(config))
+	users := streamOf("S", `"s.>"`) + schemaOf("second") + `
+resource "penstock_schema_bindings" "b" {
+  account  = penstock_account.a.id
+  stream   = penstock_stream.S.name
+  bindings = [{ filter = "s.>", schema = penstock_schema.«first|second».name }]
+}
+` + in("alert_rule", "r", "channels = [«penstock_notification_channel.c.id|»]")
+	f, _, _, with := begin(t, objects+before(users))
 	f.mustRefuse(replacing(applyNow, "notification_channel.c"), "has_dependents", "create_before_destroy")
 	f.mustHaveNoChanges()
 
-	config = strings.Replace(config, "provider = penstock", "provider = penstock.other", 1)
-	f.write(with(before(config)))
-	f.mustSay(replacing(applyNow))
-	f.write(with(after(config)))
-	f.mustRefuse(replacing(applyNow), "has_dependents")
-	f.write(with(before(config)))
+	f.write(with(after(users)))
+	f.mustRefuse(replacing(applyNow), "Cannot delete penstock_notification_channel", "Cannot delete penstock_schema", "stays in the state")
+	f.write(with(objects + before(users)))
 	f.mustHaveNoChanges()
-}
 
-func TestAccThePlanNamesADeletionThatWasNeverSent(t *testing.T) {
-	t.Parallel()
-	const left = "has left the state but still exists"
-	config := `«resource "penstock_notification_channel" "c" {
-  name  = "left-SUFFIX"
-  type  = "email"
-  email = "ops@example.com"
-}|»
-resource "terraform_data" "first" {
-  triggers_replace = «1|2»
-  provisioner "local-exec" { command = "«true|false»" }
-}
-` + in("alert_rule", "r", "channels = [«penstock_notification_channel.c.id|»]", "depends_on = [terraform_data.first]")
-	f, _, _, with := begin(t, before(config))
-	f.write(with(after(config)))
-	if out := f.mustRun("plan", "-no-color"); strings.Contains(out, "did not finish") {
-		t.Errorf("nothing was postponed yet:\n%s", out)
+	for _, config := range []string{objects + after(users), after(users)} {
+		f.write(with(config))
+		f.mustSay(replacing(applyNow))
 	}
-	f.mustRefuse(replacing(applyNow), "may still exist outside the state")
-	f.write(with(strings.Replace(after(config), `command = "false"`, `command = "true"`, 1)))
-	f.mustSay(replacing(applyNow), "did not finish a deletion", left)
+	f.mustHaveNoChanges()
 }
 
 func TestAccAnInvalidSwapChangesNothing(t *testing.T) {

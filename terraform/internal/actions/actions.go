@@ -2,6 +2,7 @@
 package actions
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -42,6 +43,8 @@ type call struct {
 	fault func(config kind.Values) string
 	// request gives path and body.
 	request func(config kind.Values) (string, api.Object, error)
+	// foresee gives the plan's warning; it may be nil.
+	foresee func(config kind.Values) engine.Notice
 	// report says what was done.
 	report func(answer api.Object) string
 	// warn gives what the user must know beyond that, or ""; it may be nil.
@@ -56,6 +59,7 @@ type invocation struct {
 var (
 	_ action.ActionWithConfigure      = &invocation{}
 	_ action.ActionWithValidateConfig = &invocation{}
+	_ action.ActionWithModifyPlan     = &invocation{}
 )
 
 func (i *invocation) Metadata(_ context.Context, req action.MetadataRequest, resp *action.MetadataResponse) {
@@ -80,6 +84,16 @@ func (i *invocation) ValidateConfig(_ context.Context, req action.ValidateConfig
 	if fault := i.call.fault(config); fault != "" {
 		resp.Diagnostics.AddError("Invalid "+i.call.name, fault)
 	}
+}
+
+func (i *invocation) ModifyPlan(_ context.Context, req action.ModifyPlanRequest, resp *action.ModifyPlanResponse) {
+	config, err := kind.ValuesFrom(req.Config.Raw)
+	if err != nil || i.call.foresee == nil {
+		return
+	}
+	notice := i.call.foresee(config)
+	resp.Diagnostics.AddWarning(notice.Title, notice.Text)
+	i.env.Distinguish(nil, &resp.Diagnostics)
 }
 
 func (i *invocation) Invoke(ctx context.Context, req action.InvokeRequest, resp *action.InvokeResponse) {
@@ -118,6 +132,7 @@ func (i *invocation) Invoke(ctx context.Context, req action.InvokeRequest, resp 
 	}
 	if warning := i.call.warn(answer.Body); warning != "" {
 		resp.Diagnostics.AddWarning("After "+i.call.name, warning)
+		i.env.Distinguish(path, &resp.Diagnostics)
 	}
 }
 
@@ -173,14 +188,36 @@ func done(what string) func(api.Object) string {
 	return func(api.Object) string { return what }
 }
 
+// disconnects says when a rotation ends the credentials of the user or group that an attribute names.
+func disconnects(attr, defaultOverlap string) func(kind.Values) engine.Notice {
+	return func(config kind.Values) engine.Notice {
+		when := "after " + defaultOverlap
+		overlap, given := config["overlap"].(string)
+		switch {
+		case kind.IsUnknown(config["overlap"]):
+			when = "after its overlap"
+		case quantity.SameDuration(cmp.Or(overlap, defaultOverlap), "0s"):
+			when = "at once"
+		case given:
+			when = "after " + overlap
+		}
+		id, _ := config[attr].(string)
+		return engine.Notice{
+			Title: fmt.Sprintf("Rotating %s ends its credentials %s", cmp.Or(id, "a penstock_"+attr), when),
+			Text:  "Clients that still use one of them are disconnected then. `overlap` sets the time.",
+		}
+	}
+}
+
 func rotateSigningKey() *call {
 	return &call{
 		name: "rotate_signing_key",
-		doc:  "Gives a signing-key group a new key. JWTs signed by the old one stay good for `overlap`; issue to the users anew meanwhile.",
+		doc:  "Gives a signing-key group a new key. JWTs signed by the old one stay good for `overlap`. The next plan rotates each `penstock_credential` of the group; issue the others anew yourself.",
 		attrs: map[string]schema.Attribute{
 			"signing_key_group": ruled(true, "Id of the group.", kind.Attr{Name: "signing_key_group", Check: check.ID("skg")}),
 			"overlap":           span("overlap", "How long JWTs of the old key stay good; default `72h`.", 0, 8760*time.Hour),
 		},
+		foresee: disconnects("signing_key_group", "72h"),
 		request: func(config kind.Values) (string, api.Object, error) {
 			path, err := engine.Expand("/v1/signing-key-groups/{signing_key_group}/actions/rotate", config)
 			if err != nil {
@@ -206,6 +243,7 @@ func rotateCredential() *call {
 			"ttl":        span("ttl", "Life of the new JWT; default: the user's jwt_ttl.", time.Minute, 8760*time.Hour),
 			"overlap":    span("overlap", "How long the old JWTs stay good; default `0s`, at most 720h.", 0, 720*time.Hour),
 		},
+		foresee: disconnects("user", "0s"),
 		request: func(config kind.Values) (string, api.Object, error) {
 			path, err := engine.Expand("/v1/users/{user}/actions/rotate", config)
 			if err != nil {

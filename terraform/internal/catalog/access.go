@@ -176,24 +176,21 @@ func validateToken(config kind.Values) []engine.Fault {
 	if list, ok := config["scopes"].([]any); ok && len(list) == 0 {
 		return []engine.Fault{{Attr: "scopes", Text: "A token without scopes can do nothing: name at least one."}}
 	}
+	if known(config, "rotate_after") && !mayStore(config) {
+		return []engine.Fault{{Attr: "rotate_after", Text: "The rotation would end the working secret and give the new one to nobody: set store_in_state = true."}}
+	}
 	return nil
 }
 
 func planToken(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
 	stored := mayStore(step.Plan)
-	if stored {
-		step.Warnings = append(step.Warnings, "store_in_state keeps a secret in the state: everybody who can read the state can use it.")
-	} else if step.State == nil {
+	if !stored && step.State == nil {
 		step.Warnings = append(step.Warnings, "The secret of this token is given to nobody: set store_in_state = true, or use the ephemeral resource penstock_api_token.")
 	}
 	if step.State != nil {
-		since := "rotated_at"
-		if step.State[since] == nil {
-			since = "created_at"
-		}
-		if why := dueFor(step, env.Time(), since, "secret", "expires_in"); why != "" {
+		if due := tokenDue(step.Config, step.State, step.Plan, env.Time()); due.why != "" {
 			open(step, "prefix", "expires_at", "rotated_at", "secret", "state", "updated_at")
-			step.Warnings = append(step.Warnings, "The token is rotated: "+why+".")
+			due.announce(step, "refused")
 		}
 	}
 	if kind.IsUnknown(step.Plan["store_in_state"]) {
@@ -203,6 +200,14 @@ func planToken(_ context.Context, env *engine.Env, step *engine.PlanStep) error 
 		step.Plan["secret"] = nil
 	}
 	return nil
+}
+
+func tokenDue(config, state, plan kind.Values, now time.Time) rotation {
+	since := "rotated_at"
+	if state[since] == nil {
+		since = "created_at"
+	}
+	return dueFor(config, state, plan, now, since, "secret", "expires_in")
 }
 
 func createToken(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.Values, body api.Object) (*api.Answer, error) {
@@ -265,7 +270,8 @@ func changeToken(ctx context.Context, env *engine.Env, k *engine.Kind, state, pl
 	if err != nil {
 		return nil, err
 	}
-	body, err := kind.Body([]kind.Attr{{Name: "overlap", Type: kind.Duration}, {Name: "expires_in", Type: kind.Duration}}, plan)
+	due := tokenDue(knownOf(plan), state, plan, env.Time())
+	body, err := kind.Body([]kind.Attr{{Name: "overlap", Type: kind.Duration}, {Name: "expires_in", Type: kind.Duration}}, due.withOverlap(plan))
 	if err != nil {
 		return nil, err
 	}

@@ -56,11 +56,12 @@ func TestACredentialIsRevokedOnDestroyUnlessThatIsTurnedOff(t *testing.T) {
 	}
 }
 
-func TestRefreshWarnsOfACredentialWhoseSigningKeyWasReplaced(t *testing.T) {
+func TestRefreshMarksACredentialWhoseSigningKeyWasReplaced(t *testing.T) {
 	state := kind.Values{"id": "x", "jwt": "h." + base64.RawURLEncoding.EncodeToString([]byte(`{"iss":"A1"}`)) + ".s"}
-	for key, warnings := range map[string]int{"A1": 0, "A2": 1} {
+	for key, superseded := range map[string]bool{"A1": false, "A2": true} {
 		env := scripted(t, exchange{"GET /v1/issuances/x", `{"signing_key_group_id":"g"}`}, exchange{"GET /v1/signing-key-groups/g", `{"public_key":"` + key + `"}`})
-		if object, err := Credential.Fetch(t.Context(), env, state); err != nil || len(Credential.Warn(object)) != warnings {
+		object, err := Credential.Fetch(t.Context(), env, state)
+		if Credential.Finish(state, object); err != nil || state["superseded"] != superseded {
 			t.Errorf("%s: %v, %v", key, object, err)
 		}
 	}
@@ -77,6 +78,8 @@ func TestAConfigurationThatLosesItsSecretOrGrantsNothingIsAFault(t *testing.T) {
 		{Credential, kind.Values{"format": "password"}, "format"},
 		{Credential, kind.Values{"format": "password", "store_in_state": true, "public_key": "U"}, "public_key"},
 		{APIToken, kind.Values{"scopes": []any{}}, "scopes"},
+		{APIToken, kind.Values{"rotate_after": "30d"}, "rotate_after"},
+		{APIToken, kind.Values{"rotate_after": "30d", "store_in_state": true}, ""},
 		{RoleAssignment, kind.Values{"role": "admin"}, "principal"},
 		{SchemaBindings, kind.Values{"bindings": []any{}}, "bindings"},
 	} {

@@ -71,7 +71,6 @@ var AlertRule = &engine.Kind{
 	CreateSchema: "AlertRuleCreate", PatchSchema: "AlertRulePatch", ObjectSchema: "AlertRule",
 	Example:  "such as acme/prod/orders/lag",
 	Validate: validateRule,
-	Frees:    droppedChannels,
 	Attrs: append([]kind.Attr{
 		id("`rule_…`"),
 		account(kind.Replaced, "rule"),
@@ -144,19 +143,6 @@ func amendChannel(_ context.Context, _ *engine.Env, config, _ kind.Values, patch
 		patch["routing_key"] = config["routing_key_wo"]
 	}
 	return nil
-}
-
-// droppedChannels lets the deletion of a channel wait for the rules that stop using it.
-func droppedChannels(state, plan kind.Values) []string {
-	before, _ := state["channels"].([]any)
-	after, _ := plan["channels"].([]any)
-	var dropped []string
-	for _, channel := range before {
-		if id, ok := channel.(string); ok && !slices.Contains(after, channel) {
-			dropped = append(dropped, id)
-		}
-	}
-	return dropped
 }
 
 func validateRule(config kind.Values) []engine.Fault {

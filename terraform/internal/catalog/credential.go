@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"maps"
 	"net/http"
 	"strings"
 	"time"
@@ -21,7 +20,7 @@ var Credential = &engine.Kind{
 	Doc: "A JWT issued to a user. Give the public key of an nkey that you made, and nothing secret passes Terraform; or set `store_in_state`. " +
 		"For software that takes only a password or a token, set `format = \"password\"`. " +
 		"To hand a fresh credential on without keeping it use the ephemeral resource `penstock_credential`. " +
-		"A rotation issues anew and voids everything that was issued to the user before, after `overlap`.",
+		"A scheduled rotation ends only this credential, after `overlap`. One that an edit asks for ends everything that was issued to the user before.",
 	Item:          "/v1/issuances/{id}",
 	Parent:        User,
 	ParentAttr:    "user",
@@ -39,7 +38,6 @@ var Credential = &engine.Kind{
 	Change:     rotateCredential,
 	Remove:     revokeCredential,
 	Finish:     finishCredential,
-	Warn:       warnOfRevocation,
 	Attrs: append([]kind.Attr{
 		id("`iss_…`; a rotation gives a new one"),
 		{Name: "user", Field: "user_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("usr"), Doc: "Id of the user"},
@@ -50,6 +48,7 @@ var Credential = &engine.Kind{
 		{Name: "account", Field: "account_id", Type: kind.String, Mode: kind.Computed, Doc: "Id of the account"},
 		{Name: "jti", Type: kind.String, Mode: kind.Computed, Doc: "Id of the JWT"},
 		{Name: "state", Type: kind.String, Mode: kind.Computed, Volatile: true, Doc: "`active`, `expired` …"},
+		{Name: "superseded", Type: kind.Bool, Mode: kind.Computed, Local: true, Doc: "Whether a rotation of its user or signing key is about to end it. The next plan then rotates it, as by schedule"},
 		{Name: "issued_at", Type: kind.Time, Mode: kind.Computed, Doc: "When it was issued"},
 		{Name: "expires_at", Type: kind.Time, Mode: kind.Computed, Doc: "When it ends"},
 		{Name: "jwt", Type: kind.String, Mode: kind.Computed, Local: true, Doc: "The JWT, where public_key is yours (useless without its seed) or store_in_state is set"},
@@ -84,21 +83,12 @@ func secretOf(values kind.Values) string {
 
 func planCredential(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
 	stored, secret, undecided := mayStore(step.Plan), secretOf(step.Plan), kind.IsUnknown(step.Plan["format"])
-	if stored {
-		step.Warnings = append(step.Warnings, "store_in_state keeps a secret in the state: everybody who can read the state can connect with it.")
-	}
-	if step.State != nil {
-		why := dueFor(step, env.Time(), "issued_at", secret, "ttl", "public_key")
-		if undecided || secret != secretOf(step.State) {
-			why = "format has changed"
+	if due := credentialDue(step.Config, step.State, step.Plan, env.Time()); due.why != "" {
+		open(step, "id", "jti", "state", "superseded", "issued_at", "expires_at", "jwt", "creds", "password")
+		if step.Config["public_key"] == nil {
+			open(step, "public_key")
 		}
-		if why != "" && (step.Config["public_key"] == nil || why != storedReason) {
-			open(step, "id", "jti", "state", "issued_at", "expires_at", "jwt", "creds", "password")
-			if step.Config["public_key"] == nil {
-				open(step, "public_key")
-			}
-			step.Warnings = append(step.Warnings, "The credential is rotated: "+why+".")
-		}
+		due.announce(step, "disconnected")
 	}
 	if kind.IsUnknown(step.Plan["store_in_state"]) {
 		open(step, "creds", "jwt", "password")
@@ -115,7 +105,19 @@ func planCredential(_ context.Context, env *engine.Env, step *engine.PlanStep) e
 	return nil
 }
 
-const storedReason = "it is to be kept in the state, where it is not yet"
+func credentialDue(config, state, plan kind.Values, now time.Time) rotation {
+	switch {
+	case state == nil:
+		return rotation{}
+	case kind.IsUnknown(plan["format"]) || secretOf(plan) != secretOf(state):
+		return rotation{why: "format has changed"}
+	}
+	due := dueFor(config, state, plan, now, "issued_at", secretOf(plan), "ttl", "public_key")
+	if due.why == storedReason && config["public_key"] != nil {
+		return rotation{}
+	}
+	return due
+}
 
 func issueCredential(ctx context.Context, env *engine.Env, _ *engine.Kind, plan kind.Values, _ api.Object) (*api.Answer, error) {
 	return issue(ctx, env, "/v1/users/{user}/actions/issue", plan, plan, false)
@@ -126,9 +128,14 @@ func rotateCredential(ctx context.Context, env *engine.Env, _ *engine.Kind, stat
 		object, err := fetchCredential(ctx, env, state)
 		return &api.Answer{Body: object}, err
 	}
+	due := credentialDue(knownOf(plan), state, plan, env.Time())
+	plan = due.withOverlap(plan)
+	if due.scheduled {
+		// Other resources may hold credentials of the same user.
+		plan["replaces"] = state["id"]
+	}
 	if plan["format"] == nil && state["creds"] == nil {
 		// The API replaces a password with a password by default.
-		plan = maps.Clone(plan)
 		plan["format"] = "creds"
 	}
 	return issue(ctx, env, "/v1/users/{user}/actions/rotate", state, plan, true)
@@ -141,7 +148,7 @@ func issue(ctx context.Context, env *engine.Env, template string, address, plan 
 	}
 	attrs := []kind.Attr{{Name: "public_key"}, {Name: "format"}, {Name: "ttl", Type: kind.Duration}}
 	if rotate {
-		attrs = append(attrs, kind.Attr{Name: "overlap", Type: kind.Duration})
+		attrs = append(attrs, kind.Attr{Name: "overlap", Type: kind.Duration}, kind.Attr{Name: "replaces"})
 	}
 	body, err := kind.Body(attrs, plan)
 	if err != nil {
@@ -157,17 +164,6 @@ func issue(ctx context.Context, env *engine.Env, template string, address, plan 
 	issuance = with(issuance, "password", answer.Body["password"])
 	answer.Body = with(issuance, "jwt", answer.Body["jwt"])
 	return answer, nil
-}
-
-// warnOfRevocation covers the overlap of a rotation, during which the credential still works.
-func warnOfRevocation(object api.Object) []string {
-	if at := api.Text(object, "revoke_at"); at != "" {
-		return []string{"This credential was replaced by a rotation and stops working at " + at + ". Issue another before then with terraform apply -replace."}
-	}
-	if object["old_key"] == true {
-		return []string{"Its signing key was replaced, so it stops working when the rotation's overlap ends. Issue another with terraform apply -replace."}
-	}
-	return nil
 }
 
 // isVoid tells of an issue that was revoked or came to nothing.
@@ -226,6 +222,7 @@ func revokeCredential(ctx context.Context, env *engine.Env, state kind.Values, _
 }
 
 func finishCredential(values kind.Values, object api.Object) {
+	values["superseded"] = object["old_key"] == true || api.Text(object, "revoke_at") != ""
 	if _, fresh := object["creds"]; !fresh {
 		return
 	}

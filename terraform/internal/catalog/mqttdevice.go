@@ -70,9 +70,9 @@ func validateDevice(config kind.Values) []engine.Fault {
 
 func planDevice(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
 	if step.State != nil {
-		if why := dueFor(step, env.Time(), "issued_at", "password", "ttl"); why != "" {
+		if due := deviceDue(step.Config, step.State, step.Plan, env.Time()); due.why != "" {
 			open(step, "password", "short_password", "issued_at", "expires_at")
-			step.Warnings = append(step.Warnings, "The password is rotated: "+why+".")
+			due.announce(step, "disconnected")
 		} else {
 			step.Drift = checkStoredPassword(ctx, env, step.State)
 		}
@@ -80,12 +80,14 @@ func planDevice(ctx context.Context, env *engine.Env, step *engine.PlanStep) err
 	if kind.IsUnknown(step.Plan["store_in_state"]) {
 		open(step, "password", "short_password")
 	}
-	if mayStore(step.Plan) {
-		step.Warnings = append(step.Warnings, "store_in_state keeps a secret in the state: everybody who can read the state can connect with it.")
-	} else {
+	if !mayStore(step.Plan) {
 		step.Plan["password"], step.Plan["short_password"] = nil, nil
 	}
 	return nil
+}
+
+func deviceDue(config, state, plan kind.Values, now time.Time) rotation {
+	return dueFor(config, state, plan, now, "issued_at", "password", "ttl")
 }
 
 // checkStoredPassword warns of a password in the state that has ended or is about to be revoked. It plans no
@@ -96,7 +98,7 @@ func checkStoredPassword(ctx context.Context, env *engine.Env, state kind.Values
 		return ""
 	}
 	subject := fmt.Sprintf("The password of device %s in the state", textOf(state, "name"))
-	const remedy = " To store a new one, change a value in keepers, or replace the resource. Either ends the device's other passwords."
+	const remedy = " To store a new one, change a value in keepers. That ends the device's other passwords, at once unless overlap is set."
 	for issuance, err := range env.Client.Pages(ctx, "/v1/users/"+textOf(state, "id")+"/issuances", nil) {
 		switch {
 		case err != nil:
@@ -148,7 +150,8 @@ func changeDevice(ctx context.Context, env *engine.Env, k *engine.Kind, state, p
 	if err != nil || !kind.IsUnknown(plan["issued_at"]) {
 		return device, err
 	}
-	issued, err := issue(ctx, env, "/v1/users/{id}/actions/rotate", state, plan, true)
+	due := deviceDue(knownOf(plan), state, plan, env.Time())
+	issued, err := issue(ctx, env, "/v1/users/{id}/actions/rotate", state, due.withOverlap(plan), true)
 	if err != nil {
 		return nil, err
 	}

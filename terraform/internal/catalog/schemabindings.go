@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"slices"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
@@ -40,7 +39,6 @@ var SchemaBindings = &engine.Kind{
 	Plan:     planBindings,
 	Fetch:    fetchBindings,
 	Related:  []string{"bindings"},
-	Frees:    droppedSchemas,
 	Create:   createBindings,
 	Change: func(ctx context.Context, env *engine.Env, _ *engine.Kind, _, plan kind.Values, _ api.Object, etag string) (*api.Answer, error) {
 		return putBindings(ctx, env, plan, etag)
@@ -65,17 +63,6 @@ func validateBindings(config kind.Values) []engine.Fault {
 		return []engine.Fault{{Attr: "bindings", Text: "Give at least one binding, or remove the resource."}}
 	}
 	return nil
-}
-
-// droppedSchemas lets the deletion of a schema wait for the bindings that stop using it.
-func droppedSchemas(state, plan kind.Values) []string {
-	var dropped []string
-	for _, old := range objectsOf(state["bindings"]) {
-		if !slices.ContainsFunc(objectsOf(plan["bindings"]), func(binding api.Object) bool { return binding["schema"] == old["schema"] }) {
-			dropped = append(dropped, Schema.Key(kind.Values{"account": state["account"], "name": old["schema"]}))
-		}
-	}
-	return dropped
 }
 
 // planBindings warns but plans no change. The server retries failed bindings itself,

@@ -369,7 +369,7 @@ func (s *Server) issue(x *exchange) (int, map[string]any) {
 	}
 	if strings.HasSuffix(x.path, "/rotate") {
 		for _, each := range s.objects {
-			if each.schema == "Issuance" && each.body["user_id"] == x.params["user"] {
+			if each.schema == "Issuance" && each.body["user_id"] == x.params["user"] && (x.body["replaces"] == nil || x.body["replaces"] == each.body["id"]) {
 				each.body["state"] = "revoked"
 			}
 		}

@@ -153,7 +153,8 @@ func (e *Env) repeat(ctx context.Context, waitsFor func(error) bool, try func() 
 
 const (
 	orderHint  = "If another resource of this configuration makes room for this one, Terraform did not run it in time. Name it in depends_on."
-	neededHint = "If this plan also changes the resources that need this one, apply those first. To replace it, set create_before_destroy and another name."
+	neededHint = "It stays in the state. Keep it in the configuration for one apply that frees it from what needs it, then remove it. " +
+		"To replace it, set create_before_destroy and another name."
 )
 
 // Patiently repeats a write while other resources of this apply may end its refusal. A missing object may be created by one.
@@ -162,10 +163,7 @@ func (k *Kind) Patiently(ctx context.Context, env *Env, creates bool, write func
 		code := api.CodeOf(err)
 		return k.IsConflict(err) || code == "state_conflict" || (creates && code == "not_found")
 	}, write)
-	switch code := api.CodeOf(err); {
-	case code == "has_dependents":
-		return fmt.Errorf("%w\n%s", err, neededHint)
-	case code != "" && code != "already_exists" && !isNeeded(err) && k.IsConflict(err):
+	if code := api.CodeOf(err); code != "" && code != "already_exists" && !isNeeded(err) && k.IsConflict(err) {
 		return fmt.Errorf("%w\n%s", err, orderHint)
 	}
 	return err

@@ -46,6 +46,8 @@ type Env struct {
 	notes map[string]any
 	// Warnings for the next resource's plan; guarded by mu.
 	postponed diag.Diagnostics
+	// The different warnings that each title was used for; guarded by mu.
+	titled map[string][]string
 	// The plans of this apply's creates; guarded by mu.
 	created map[*Kind][]kind.Values
 }

@@ -59,21 +59,15 @@ func (r *Resource) changeInTurn(ctx context.Context, state, plan kind.Values, pa
 }
 
 // removeInTurn deletes the object once its guard and the other changes of the apply allow it.
-func (r *Resource) removeInTurn(ctx context.Context, state kind.Values, etag string) (postponed bool, err error) {
-	remove := func(ctx context.Context) error {
+func (r *Resource) removeInTurn(ctx context.Context, state kind.Values, etag string) error {
+	err := r.kind.Patiently(ctx, r.env, false, func() error {
 		if err := r.guard(ctx, state); err != nil {
 			return err
 		}
 		return r.kind.remove(ctx, r.env, state, etag)
-	}
-	later := &postponedWrite{key: r.kind.Key(state), send: remove, deletes: true,
-		what: fmt.Sprintf("%s %v has left the state but still exists. Import it, or delete it in the console", r.kind.TypeName(), state["id"])}
-	err = r.kind.Patiently(ctx, r.env, false, func() error {
-		err := remove(ctx)
-		if postponed = r.env.postpone(err, later); postponed {
-			return nil
-		}
-		return err
 	})
-	return postponed, err
+	if isNeeded(err) {
+		return fmt.Errorf("%w\n%s", err, neededHint)
+	}
+	return err
 }

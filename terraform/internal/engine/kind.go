@@ -78,7 +78,7 @@ type Kind struct {
 	Related []string
 	// Exclusive subjects can be swapped between objects in one apply.
 	Exclusive Exclusive
-	// Frees returns the keys of the objects whose change or deletion may have to wait for this update.
+	// Frees returns the keys of the objects whose change may have to wait for this update.
 	Frees func(state, plan kind.Values) []string
 
 	// Validate the whole configuration; unknown values are Unknown.
@@ -123,7 +123,9 @@ type PlanStep struct {
 	Imported bool
 	// Warnings to show.
 	Warnings []string
-	// Drift is a warning with the object's name in its title. Terraform shows only one of the warnings that share a title.
+	// Notices are warnings that need more of a title than the object's name.
+	Notices []Notice
+	// Drift is a warning of what happened outside Terraform.
 	Drift string
 }
 

@@ -22,12 +22,6 @@ const pendingFor = time.Hour
 // updatesFile holds the last plan's list for postponed writes.
 const updatesFile = "updates"
 
-// undeletedPrefix starts the name of a file that describes an object whose postponed deletion was not sent.
-const undeletedPrefix = "undeleted-"
-
-// undeletedFor is how long such a file is kept.
-const undeletedFor = 30 * 24 * time.Hour
-
 // pending remembers the keys of creates whose object no state may hold yet, in a folder of this user. An apply that was
 // killed between the call and the writing of the state finds its object again by the same key; an object that a state is
 // seen to hold is forgotten here. No body and no secret is stored, only hashes, keys and ids.
@@ -59,9 +53,6 @@ func openPending() *pending {
 	for _, entry := range entries {
 		file := filepath.Join(p.folder, entry.Name())
 		info, err := entry.Info()
-		if err == nil && strings.HasPrefix(entry.Name(), undeletedPrefix) && time.Since(info.ModTime()) <= undeletedFor {
-			continue
-		}
 		if err != nil || time.Since(info.ModTime()) > pendingFor {
 			_ = os.Remove(file)
 			continue
@@ -166,26 +157,6 @@ func (p *pending) storeUpdates(updates map[string][]string) {
 	} else if p.folder != "" {
 		_ = os.Remove(filepath.Join(p.folder, updatesFile))
 	}
-}
-
-// noteUndeleted remembers an object that has left the state before its deletion.
-func (p *pending) noteUndeleted(key, description string) {
-	p.write(undeletedPrefix+hashOf(key), description)
-}
-
-func (p *pending) forgetUndeleted(key string) {
-	if p.folder != "" {
-		_ = os.Remove(filepath.Join(p.folder, undeletedPrefix+hashOf(key)))
-	}
-}
-
-// undeleted returns the description that was noted for the object, or "".
-func (p *pending) undeleted(key string) (description string) {
-	if p.folder != "" {
-		content, _ := os.ReadFile(filepath.Join(p.folder, undeletedPrefix+hashOf(key)))
-		_ = json.Unmarshal(content, &description)
-	}
-	return description
 }
 
 func (p *pending) write(hash string, entry any) {

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -24,6 +25,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 			return
 		}
 	}
+	defer r.env.Distinguish(state["id"], &resp.Diagnostics)
 	if state != nil && r.env.Ready() == nil {
 		r.holds(state)
 	}
@@ -91,7 +93,6 @@ func (r *Resource) planInPlace(ctx context.Context, config, state, plan kind.Val
 		return
 	}
 	r.noteWrite(state, plan)
-	r.warnOfUndeleted(state, plan, diagnostics)
 	if r.kind.DryRun && !r.kind.MadeAnew(state, plan) {
 		r.tryChange(ctx, config, state, plan, etag, diagnostics)
 	}
@@ -105,11 +106,18 @@ func (r *Resource) planKind(ctx context.Context, config, state, plan kind.Values
 	if err := r.kind.Plan(ctx, r.env, step); err != nil {
 		diagnostics.AddError("Invalid plan of "+r.kind.TypeName(), err.Error())
 	}
+	title := "Note on " + r.kind.TypeName()
+	if name := cmp.Or(nameOf(state), nameOf(plan)); name != "" {
+		title += fmt.Sprintf(" %q", name)
+	}
+	for _, notice := range step.Notices {
+		diagnostics.AddWarning(notice.Title, notice.Text)
+	}
 	for _, text := range step.Warnings {
-		diagnostics.AddWarning("Note on "+r.kind.TypeName(), text)
+		diagnostics.AddWarning(title, text)
 	}
 	if step.Drift != "" {
-		diagnostics.AddWarning(fmt.Sprintf("Note on %s %q", r.kind.TypeName(), nameOf(state)), step.Drift)
+		diagnostics.AddWarning(title, step.Drift)
 	}
 	return step.Plan
 }
@@ -150,7 +158,6 @@ func (r *Resource) planDestroy(ctx context.Context, state kind.Values, diagnosti
 		return
 	}
 	r.env.Note("destroy of "+r.kind.Key(state), true)
-	r.noteWrite(state, nil)
 	r.warnOfContents(ctx, state, diagnostics)
 }
 

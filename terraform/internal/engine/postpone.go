@@ -12,9 +12,10 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
-// Terraform changes or destroys an object before it updates the resources that refer to it. The API wants the opposite order
+// Terraform changes an object before it updates the resources that refer to it. The API wants the opposite order
 // where those resources still need the object, such as streams that reserve an account's storage. Waiting cannot help, so the
-// write is postponed, and the updates that free the object send it.
+// write is postponed, and the updates that free the object send it. A deletion is never postponed: if the apply ended early, the
+// object would live on outside the state.
 //
 // Only the plan knows that such updates follow, and it runs in another process. It leaves their keys in the user's cache
 // folder. Without that list nothing is postponed, and the refusal stands.
@@ -26,7 +27,7 @@ type postponements struct {
 	mu sync.Mutex
 	// planned lists, by an object's key, the updates that this process has planned and that may free the object.
 	planned map[string][]string
-	// written has the keys of the objects that this process has planned to update or destroy.
+	// written has the keys of the objects that this process has planned to update.
 	written map[string]bool
 	// updated has the keys of the updates that have ended.
 	updated map[string]bool
@@ -37,9 +38,7 @@ type postponedWrite struct {
 	key string
 	// what starts the error if the write fails.
 	what string
-	// deletes is set if the object has left the state already.
-	deletes bool
-	send    func(context.Context) error
+	send func(context.Context) error
 }
 
 // forgetLastPlan removes the last plan's list, once.
@@ -49,15 +48,15 @@ func (e *Env) forgetLastPlan() {
 	}
 }
 
-// noteWrite adds an update, or with a nil plan a destroy, to this plan's list. The list has only the objects that this process
-// writes too: another alias of the provider could not send their writes, and a replacement must not lose its old object.
+// noteWrite adds an update to this plan's list. The list has only the objects that this process updates too, because another
+// alias of the provider could not send their writes.
 func (r *Resource) noteWrite(state, plan kind.Values) {
 	if r.env.Ready() != nil {
 		return
 	}
 	key := r.kind.Key(state)
 	var freed []string
-	if plan != nil && r.kind.Frees != nil {
+	if r.kind.Frees != nil {
 		freed = r.kind.Frees(state, plan)
 	}
 	later := &r.env.later
@@ -77,24 +76,6 @@ func (r *Resource) noteWrite(state, plan kind.Values) {
 	}
 }
 
-// warnOfUndeleted names the objects that an earlier apply left behind because it ended before this update.
-func (r *Resource) warnOfUndeleted(state, plan kind.Values, diagnostics *diag.Diagnostics) {
-	if r.env.Ready() != nil || r.kind.Frees == nil {
-		return
-	}
-	for _, object := range r.kind.Frees(state, plan) {
-		if what := r.env.creates().undeleted(object); what != "" && !r.env.isPostponed(object) {
-			diagnostics.AddWarning("An earlier apply did not finish a deletion", what+" after this apply.")
-		}
-	}
-}
-
-func (e *Env) isPostponed(key string) bool {
-	e.later.mu.Lock()
-	defer e.later.mu.Unlock()
-	return slices.ContainsFunc(e.later.writes, func(write *postponedWrite) bool { return write.key == key })
-}
-
 // awaitsUpdate tells whether an update that may free the object is still to come. The caller holds later.mu.
 func (e *Env) awaitsUpdate(key string) bool {
 	return slices.ContainsFunc(e.creates().updates[key], func(update string) bool { return !e.later.updated[update] })
@@ -111,9 +92,6 @@ func (e *Env) postpone(refusal error, write *postponedWrite) bool {
 		return false
 	}
 	e.later.writes = append(e.later.writes, write)
-	if write.deletes {
-		e.creates().noteUndeleted(write.key, write.what)
-	}
 	return true
 }
 
@@ -137,8 +115,6 @@ func (e *Env) resume(ctx context.Context, update string, diagnostics *diag.Diagn
 			}
 			if err != nil {
 				diagnostics.AddError("A postponed change failed", fmt.Sprintf("%s: %v", write.what, err))
-			} else if write.deletes {
-				e.creates().forgetUndeleted(write.key)
 			}
 			ended = append(ended, write.key)
 			return true
@@ -146,7 +122,7 @@ func (e *Env) resume(ctx context.Context, update string, diagnostics *diag.Diagn
 	}
 }
 
-func (r *Resource) warnOfPostponement(state kind.Values, otherwise string, diagnostics *diag.Diagnostics) {
+func (r *Resource) warnOfPostponement(state kind.Values, diagnostics *diag.Diagnostics) {
 	diagnostics.AddWarning(fmt.Sprintf("%s %q waited for the resources that refer to it", r.kind.TypeName(), nameOf(state)),
-		"The service takes this change only after theirs, so it is sent with them. If the apply ends with an error, "+otherwise)
+		"The service takes this change only after theirs, so it is sent with them. If the apply ends with an error, the next plan shows whether it is still due.")
 }

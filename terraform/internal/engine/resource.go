@@ -89,6 +89,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 	if !ok {
 		return
 	}
+	defer r.env.Distinguish(plan[r.kind.ParentAttr], &resp.Diagnostics)
 	defer r.atWork(&resp.Diagnostics)()
 	ctx, cancel := r.within(ctx, plan, "create")
 	defer cancel()
@@ -131,6 +132,7 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 	if !ok {
 		return
 	}
+	defer r.env.Distinguish(state["id"], &resp.Diagnostics)
 	ctx, cancel := r.within(ctx, state, "read")
 	defer cancel()
 	r.holds(state)
@@ -187,6 +189,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	if !ok {
 		return
 	}
+	defer r.env.Distinguish(state["id"], &resp.Diagnostics)
 	defer r.atWork(&resp.Diagnostics)()
 	ctx, cancel := r.within(ctx, plan, "update")
 	defer cancel()
@@ -214,7 +217,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 		return
 	}
 	if postponed {
-		r.warnOfPostponement(state, "the next plan shows whether it is still due.", &resp.Diagnostics)
+		r.warnOfPostponement(state, &resp.Diagnostics)
 	}
 	object, err := r.kind.await(ctx, r.env, answer.Body, plan)
 	if err != nil {
@@ -234,6 +237,7 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if !ok {
 		return
 	}
+	defer r.env.Distinguish(state["id"], &resp.Diagnostics)
 	defer r.atWork(&resp.Diagnostics)()
 	ctx, cancel := r.within(ctx, state, "delete")
 	defer cancel()
@@ -266,11 +270,7 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if r.mayBeUnannounced(ctx, state, req.Private) {
 		stalled = r.listOrphans(ctx, state)
 	}
-	postponed, err := r.removeInTurn(ctx, state, version(ctx, req.Private))
-	if postponed {
-		r.warnOfPostponement(state, fmt.Sprintf("%v may still exist outside the state: import it.", state["id"]), &resp.Diagnostics)
-		return
-	}
+	err := r.removeInTurn(ctx, state, version(ctx, req.Private))
 	if api.IsGone(err) {
 		err = r.confirmGone(ctx, err, state, req.Private)
 	}
@@ -470,7 +470,6 @@ func (r *Resource) holds(state kind.Values) {
 	if id, ok := state["id"].(string); ok {
 		r.env.creates().held(id)
 	}
-	r.env.creates().forgetUndeleted(r.kind.Key(state))
 }
 
 func pick(values kind.Values, names []string) kind.Values {

@@ -22,9 +22,9 @@ const mostLost = 3
 // With keep the call is noted as unfinished until a state holds the issuance.
 func Issue(ctx context.Context, env *Env, path string, body api.Object, keep bool) (*api.Answer, error) {
 	return once(ctx, env, path, body, keep, "issuance", func(lost string) (*api.Answer, error) {
-		// A rotation retires what went before it. The JWT of somebody's own key is worth nothing without the seed, and a
-		// revocation would reach the next one of the same key.
-		if body["public_key"] == nil && !strings.HasSuffix(path, "/rotate") {
+		// A rotation without `replaces` retires what went before it. The JWT of somebody's own key is worth nothing without the
+		// seed, and a revocation would reach the next one of the same key.
+		if body["public_key"] == nil && (!strings.HasSuffix(path, "/rotate") || body["replaces"] != nil) {
 			if err := revokeLost(ctx, env, lost); err != nil {
 				return nil, err
 			}

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 
+	"github.com/penstock/terraform-provider-penstock/internal/contract"
 	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
@@ -62,5 +63,31 @@ func TestAWebhookSecretIsStoredOnRequestAndReplacedWithItsKeepers(t *testing.T) 
 		{Config: channel(stored + `keepers = { version = "2" }`),
 			ConfigStateChecks: []statecheck.StateCheck{other.AddStateValue(address, secret)}},
 		{Config: channel(`url = "https://example.com/a"`), Check: resource.TestCheckNoResourceAttr(address, "secret")},
+	}})
+}
+
+func TestAChannelInUseStaysInTheStateUntilItIsDeleted(t *testing.T) {
+	f := serve(t)
+	const channel = `
+resource "penstock_notification_channel" "c" {
+  name  = "ops"
+  type  = "email"
+  email = "ops@example.com"
+}`
+	config := func(channel, channels string) string {
+		return f.with(`%s
+resource "penstock_alert_rule" "r" {
+  account  = penstock_account.a.id
+  name     = "all"
+  channels = [%s]
+}`, accountBase+channel, channels)
+	}
+	used := config(channel, "penstock_notification_channel.c.id")
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: used},
+		{Config: config("", ""), ExpectError: regexp.MustCompile("(?s)Cannot delete penstock_notification_channel.*stays in the state"), PreConfig: func() {
+			f.Inject(contract.Fault{Method: "DELETE", Path: "/notification-channels/", Status: 409, Code: "has_dependents", Times: 10})
+		}},
+		{Config: used, PlanOnly: true, PreConfig: f.Mend},
 	}})
 }

@@ -112,3 +112,32 @@ func TestPlanWarnsOfSettingsThatAreNotInTheConfiguration(t *testing.T) {
 		}
 	}
 }
+
+func TestWarningsOfOneRunHaveDifferentTitles(t *testing.T) {
+	f := serve(t)
+	server := configured(t, f)
+	schemas, err := providerSchemas()
+	if err != nil {
+		t.Fatal(err)
+	}
+	of := schemas.ResourceSchemas[catalog.MqttDevice.TypeName()].ValueType()
+	var titles []string
+	for range 2 {
+		config := kind.Values{"account": contract.NewID("acct"), "name": "press", "publish": []any{"a"}, "rotate_after": "30d"}
+		state := maps.Clone(config)
+		state["id"], state["issued_at"] = contract.NewID("usr"), "2020-01-01T00:00:00Z"
+		answer, err := server.PlanResourceChange(t.Context(), &tfprotov6.PlanResourceChangeRequest{
+			TypeName: catalog.MqttDevice.TypeName(), PriorState: wire(t, of, state), Config: wire(t, of, config), ProposedNewState: wire(t, of, state),
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, each := range answer.Diagnostics {
+			titles = append(titles, each.Summary)
+		}
+	}
+	const title = `Rotating penstock_mqtt_device "press" ends the old secret after 72h`
+	if got := strings.Join(titles, "\n"); got != title+"\n"+title+" (2)" {
+		t.Error(got)
+	}
+}

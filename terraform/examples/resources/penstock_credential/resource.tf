@@ -5,5 +5,4 @@ resource "penstock_credential" "billing" {
   public_key   = "UDWDS6CYZDNKSSZ5XUV3IX7KTH66E5AG7MWCK6DETQSCOECYIE4VCRYJ"
   ttl          = "90d"
   rotate_after = "60d"
-  overlap      = "72h"
 }
