@@ -114,6 +114,12 @@ export const ACCESS: readonly Shot[] = [
     await page.getByRole('button', { name: 'Edit mapping of eta.request.*' }).click();
   } },
   { name: 'account-deleted', path: `${A}/streams`, before: (api) => Object.assign(api.state.access.account, { state: 'deleted', purge_at: new Date(Date.now() + 6 * 86_400_000).toISOString() }) },
+  { name: 'credential-rotate', path: `${A}/credentials`, act: async (page) => {
+    await page.getByRole('button', { name: 'edi-gateway' }).click();
+    await page.getByRole('button', { name: 'Rotate', exact: true }).click();
+    await page.getByRole('radio', { name: 'Routine' }).click();
+  } },
+  { name: 'group-rotate', path: `${A}/credentials?tab=groups`, act: opens('Rotate the key of default') },
   { name: 'credential-revoke', path: `${A}/credentials`, act: async (page) => {
     await page.getByRole('button', { name: 'edi-gateway' }).click();
     await page.getByRole('button', { name: 'Revoke user' }).click();

@@ -22,6 +22,7 @@ import { GroupsTab } from './GroupsTab';
 import { PasswordDialog } from './PasswordDialog';
 import { ReadyDialog } from './ReadyDialog';
 import { RevocationsTab } from './RevocationsTab';
+import { RotateUserDialog } from './RotateDialogs';
 import { IssuanceTable, UsersTable } from './UsersTable';
 
 const TABS = { Users: undefined, 'Signing-key groups': 'groups', 'Issued credentials': 'issuances', Revocations: 'revocations' } as const;
@@ -42,6 +43,7 @@ export function CredentialsPage() {
   const [creating, setCreating] = useState(false);
   const [forUser, setForUser] = useState<User | null>(null);
   const [issued, setIssued] = useState<Issued | null>(null);
+  const [rotating, setRotating] = useState<User | null>(null);
   const [revoking, setRevoking] = useState<User | null>(null);
 
   // A link may ask for the dialog.
@@ -101,7 +103,7 @@ export function CredentialsPage() {
               {create}
             </Empty>
           ) : (
-            <UsersTable users={list} onIssue={setForUser} onRevoke={setRevoking} />
+            <UsersTable users={list} onIssue={setForUser} onRotate={setRotating} onRevoke={setRevoking} />
           )
         ) : null}
         {tab === 'Signing-key groups' ? <GroupsTab account={account} /> : null}
@@ -131,6 +133,7 @@ export function CredentialsPage() {
         takenNames={list.map((user) => user.name)}
         onIssued={setIssued}
       />
+      {rotating ? <RotateUserDialog user={rotating} onClose={() => setRotating(null)} onIssued={setIssued} /> : null}
       {issued?.password ? (
         <PasswordDialog issued={issued} password={issued.password} account={account} onDone={() => setIssued(null)} />
       ) : issued ? (

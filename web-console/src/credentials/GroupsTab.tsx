@@ -16,6 +16,7 @@ import { ShortKey } from '../ui/ShortKey';
 import { SyncMark } from '../ui/SyncMark';
 import { CopyTerraform } from '../ui/Terraform';
 import { GroupDialog } from './GroupDialog';
+import { RotateKeyDialog } from './RotateDialogs';
 import { SignUserDialog } from './SignUserDialog';
 import { SubjectRights } from './SubjectRights';
 
@@ -75,6 +76,7 @@ export function GroupsTab({ account }: { account: string }): React.ReactElement 
   const [editing, setEditing] = useState<SigningKeyGroup | 'new' | null>(null);
   const [deleting, setDeleting] = useState<SigningKeyGroup | null>(null);
   const [signing, setSigning] = useState<SigningKeyGroup | null>(null);
+  const [rotating, setRotating] = useState<SigningKeyGroup | null>(null);
   const remove = useWrite({
     changes: ['groups'],
     send: (group: SigningKeyGroup) =>
@@ -93,7 +95,16 @@ export function GroupsTab({ account }: { account: string }): React.ReactElement 
           <Button size="compact" aria-label={`Sign a user of ${group.name}`} onClick={() => setSigning(group)}>
             Sign a user
           </Button>
-        ) : null}
+        ) : (
+          <Button
+            size="compact"
+            aria-label={`Rotate the key of ${group.name}`}
+            blocked={denied}
+            onClick={() => setRotating(group)}
+          >
+            Rotate
+          </Button>
+        )}
         <Button size="compact" aria-label={`Edit ${group.name}`} blocked={denied} onClick={() => setEditing(group)}>
           Edit
         </Button>
@@ -137,6 +148,7 @@ export function GroupsTab({ account }: { account: string }): React.ReactElement 
         <GroupDialog account={account} group={editing === 'new' ? null : editing} onClose={() => setEditing(null)} />
       ) : null}
       {signing ? <SignUserDialog group={signing} onClose={() => setSigning(null)} /> : null}
+      {rotating ? <RotateKeyDialog group={rotating} onClose={() => setRotating(null)} /> : null}
       {deleting ? (
         <DangerDialog
           opened

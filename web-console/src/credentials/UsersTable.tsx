@@ -69,6 +69,7 @@ export function IssuanceTable({ rows, withUser }: { rows: readonly Issuance[]; w
               </td>
               <td>
                 <StateMark state={state}>{word}</StateMark>
+                {issuance.state === 'active' && issuance.revoke_at ? <div className="tiny ink3">rotated, ends {fromNow(issuance.revoke_at, now)}</div> : null}
               </td>
               <td className="num ink2 from-desk">
                 <Exact value={fromNow(issuance.issued_at, now)} exact={exactTime(issuance.issued_at, zone)} />
@@ -89,7 +90,7 @@ export function IssuanceTable({ rows, withUser }: { rows: readonly Issuance[]; w
   );
 }
 
-function UserDetail({ user, onIssue, onRevoke }: { user: User; onIssue: () => void; onRevoke: () => void }) {
+function UserDetail({ user, onIssue, onRotate, onRevoke }: { user: User; onIssue: () => void; onRotate: () => void; onRevoke: () => void }) {
   const query = useUserIssuances(user.id, true);
   const denied = useDenied('credentials:write');
   return (
@@ -101,6 +102,9 @@ function UserDetail({ user, onIssue, onRevoke }: { user: User; onIssue: () => vo
       <div className="line wrap">
         <Button size="compact" onClick={onIssue} blocked={user.state === 'revoked' ? 'A revoked user gets no new credential. Create another user.' : denied}>
           Issue another credential
+        </Button>
+        <Button size="compact" onClick={onRotate} blocked={user.state === 'revoked' ? 'A revoked user has nothing to rotate.' : denied}>
+          Rotate
         </Button>
         <CopyTerraform kind="user" object={user} what={`user ${user.name}`} size="compact" />
         <Button size="compact" look="danger" onClick={onRevoke} blocked={user.state === 'revoked' ? 'Revoked already.' : denied}>
@@ -119,12 +123,13 @@ function UserDetail({ user, onIssue, onRevoke }: { user: User; onIssue: () => vo
 interface Props {
   users: readonly User[];
   onIssue: (user: User) => void;
+  onRotate: (user: User) => void;
   onRevoke: (user: User) => void;
 }
 
 const idOf = (user: User) => user.id;
 
-export function UsersTable({ users, onIssue, onRevoke }: Props) {
+export function UsersTable({ users, onIssue, onRotate, onRevoke }: Props) {
   const { zone } = usePrefs();
   const now = useNow(5_000);
   const [opened, setOpened] = useState<string | null>(null);
@@ -178,7 +183,7 @@ export function UsersTable({ users, onIssue, onRevoke }: Props) {
               {open ? (
                 <tr className="detail-row">
                   <td colSpan={6}>
-                    <UserDetail user={user} onIssue={() => onIssue(user)} onRevoke={() => onRevoke(user)} />
+                    <UserDetail user={user} onIssue={() => onIssue(user)} onRotate={() => onRotate(user)} onRevoke={() => onRevoke(user)} />
                   </td>
                 </tr>
               ) : null}

@@ -13,9 +13,9 @@ import { useDenied } from '../frame/permissions';
 import { count } from '../lib/format';
 import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
-import { Choice } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
 import { CheckField, PlainField } from '../ui/FormFields';
+import { useRotationChoice } from '../ui/RotationChoice';
 import { CollectFields } from './CollectFields';
 import { SiteReadyDialog } from './SiteReadyDialog';
 import { incomplete, NO_COLLECTION, subjectsOf } from './words';
@@ -74,14 +74,8 @@ export function StopDialog({ site, name, onClose }: Props & { name: string }) {
   );
 }
 
-const OVERLAPS = [
-  { value: '72h', label: 'In 3 days' },
-  { value: '720h', label: 'In 30 days' },
-  { value: '0s', label: 'Immediately' },
-];
-
 export function IssueDialog({ site, onClose }: Props) {
-  const [overlap, setOverlap] = useState('72h');
+  const rotation = useRotationChoice(30, 'disconnected');
   const [creds, setCreds] = useState<string | null>(null);
   const issue = useIssueForSite();
   const issued = (text: string) => {
@@ -96,12 +90,11 @@ export function IssueDialog({ site, onClose }: Props) {
       title="Issue a new credential"
       lead="It is valid for a year. The site’s server reads the file whenever it connects, so replacing the file is enough."
       act="Issue credential"
+      blocked={site.credential_expires_at ? rotation.blocked : null}
       call={issue.call}
-      onSubmit={() => issue.mutate({ user: site.user_id, overlap }, { onSuccess: issued })}
+      onSubmit={() => issue.mutate({ user: site.user_id, overlap: rotation.overlap }, { onSuccess: issued })}
     >
-      {site.credential_expires_at ? (
-        <Choice label="Revoke the current credential" value={overlap} options={OVERLAPS} onChange={setOverlap} />
-      ) : null}
+      {site.credential_expires_at ? rotation.fields : null}
     </FormDialog>
   );
 }

@@ -103,6 +103,8 @@ it('names a wrong domain, and lets the old credential of a site last three days'
   await see('The site’s server has the JetStream domain other');
   await see('Not collected');
   await press('New credential');
+  await expectBlocked('Issue credential');
+  await submit('Routine');
   await submit('Issue credential');
   await expectSent(api, ROTATE, { overlap: '72h' });
   await see('Files for Depot Hamburg');

@@ -3,8 +3,8 @@ import { useConnectInfo } from '../api/queries';
 import { Ago } from '../ui/Ago';
 import { DangerDialog } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
-import { Choice } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
+import { useRotationChoice } from '../ui/RotationChoice';
 import { SecretDialog } from '../ui/SecretDialog';
 import { type Device, useChangeTopics, useDeleteDevice, useNewPassword } from './api';
 import { missingTopic, readTopics, TopicFields } from './TopicFields';
@@ -79,14 +79,8 @@ export function EditTopicsDialog({ device, onClose }: Props) {
   );
 }
 
-const OVERLAPS = [
-  { value: '72h', label: 'In 3 days' },
-  { value: '720h', label: 'In 30 days' },
-  { value: '0s', label: 'Now' },
-];
-
 export function NewPasswordDialog({ device, onClose }: Props) {
-  const [overlap, setOverlap] = useState('72h');
+  const rotation = useRotationChoice(30, 'disconnected');
   const [password, setPassword] = useState<string | null>(null);
   const issue = useNewPassword(device);
   const issued = (text: string) => {
@@ -102,10 +96,11 @@ export function NewPasswordDialog({ device, onClose }: Props) {
       title={<span className="break">New password for {device.name}</span>}
       lead="The device keeps its topics and its session."
       act="Issue password"
+      blocked={rotation.blocked}
       call={issue.call}
-      onSubmit={() => issue.mutate(overlap, { onSuccess: issued })}
+      onSubmit={() => issue.mutate(rotation.overlap, { onSuccess: issued })}
     >
-      <Choice label="Revoke the current password" value={overlap} options={OVERLAPS} onChange={setOverlap} />
+      {rotation.fields}
     </FormDialog>
   );
 }

@@ -23,7 +23,7 @@ it('deletes a device, and gives one a short password that ends the old one at on
   await see('Device press-7 deleted.');
   await press('More actions: press-7');
   await press('New password');
-  await submit('Now');
+  await submit('It may have leaked');
   await submit('Issue password');
   await expectSent(api, `POST /v1/users/${device?.id}/actions/rotate`, { overlap: '0s' });
   await submit('Show');

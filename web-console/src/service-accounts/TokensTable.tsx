@@ -2,10 +2,9 @@ import { useState } from 'react';
 import { api, body } from '../api/client';
 import { useRefresh } from '../api/queries';
 import type { ApiToken, ApiTokenResult } from '../api/types';
-import type { FormUnit } from '../lib/duration';
 import { exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
-import { lifeDuration, lifeProblem, scopeWords } from '../lib/scopes';
+import { scopeWords } from '../lib/scopes';
 import { useCall } from '../lib/use-call';
 import { useNow } from '../lib/use-now';
 import { Button } from '../ui/Button';
@@ -15,8 +14,7 @@ import { StateMark, type State } from '../ui/StateMark';
 import { CopyTerraform } from '../ui/Terraform';
 import { Exact } from '../ui/Tip';
 import { noteDone } from '../ui/done-notes';
-import { readDuration } from '../lib/typed/duration';
-import { DurationField } from '../ui/TypedFields';
+import { useRotationChoice } from '../ui/RotationChoice';
 
 const DAY = 86_400_000;
 
@@ -142,11 +140,7 @@ export function TokensTable({ tokens, caption, withOwner, blocked, onRotated }: 
 function RotateDialog({ token, onClose, onDone }: { token: ApiToken; onClose: () => void; onDone: (result: ApiTokenResult) => void }) {
   const refresh = useRefresh();
   const call = useCall();
-  const [overlap, setOverlap] = useState('24');
-  const [unit, setUnit] = useState<FormUnit>('hours');
-  const reading = readDuration(overlap, unit);
-  const none = reading.state === 'empty' || (reading.state === 'value' && reading.value === 0);
-  const wrong = none ? null : lifeProblem(overlap, unit, 3);
+  const rotation = useRotationChoice(3, 'refused');
   return (
     <FormDialog
       opened
@@ -158,10 +152,10 @@ function RotateDialog({ token, onClose, onDone }: { token: ApiToken; onClose: ()
       }
       lead="It gets a new secret, shown once. Name, rights and lifetime stay."
       act="Rotate token"
-      blocked={wrong}
+      blocked={rotation.blocked}
       call={call}
       onSubmit={async () => {
-        const request = none ? {} : { overlap: lifeDuration(overlap, unit) };
+        const request = { overlap: rotation.overlap };
         let result: ApiTokenResult | null = null;
         const done = await call.run(async (key) => {
           const params = { path: { token: token.id }, header: { 'Idempotency-Key': key } };
@@ -173,7 +167,7 @@ function RotateDialog({ token, onClose, onDone }: { token: ApiToken; onClose: ()
         if (done && result) onDone(result);
       }}
     >
-      <DurationField placeholder="not at all" label="Grace period of the old secret" value={overlap} unit={unit} error={wrong} onChange={setOverlap} onUnit={setUnit} help={none ? 'Not at all: whoever uses the old one is refused at once.' : 'Beside the new one; 72 hours at most, 0 for not at all.'} />
+      {rotation.fields}
     </FormDialog>
   );
 }

@@ -71,6 +71,7 @@ it('rotates with an overlap and shows the new secret once', async () => {
   const { state, user } = renderApp(A, freightState());
   await user.click(await screen.findByRole('button', { name: 'ci' }));
   await user.click(await screen.findByRole('button', { name: 'Rotate deploy' }));
+  await user.click(await screen.findByRole('radio', { name: 'Routine' }));
   await user.click(within(await screen.findByRole('dialog')).getByRole('button', { name: 'Rotate token' }));
   expect(await screen.findByRole('dialog', { name: /is ready/ })).toBeTruthy();
   expect(state.access.tokens.find((token) => token.name === 'deploy')?.previous_valid_until).not.toBeNull();
