@@ -31,7 +31,7 @@ export function ServeAgainButton({ stream }: { stream: Stream }): React.ReactEle
           ]}
           consequence={`It takes and delivers messages again, from its state before the failover. Jobs that ${successor} had finished run again, and messages that only ${successor} had do not come back. Restart watchers and ordered consumers, because sequences are used again.`}
           onConfirm={async () => {
-            await promote.mutateAsync({ subjects: [], planned: false });
+            await promote.mutateAsync({ subjects: [], planned: undefined });
             noteDone(`${stream.name} serves again.`);
           }}
         />
