@@ -126,6 +126,11 @@ class IdentitiesTest extends ApiTest {
                 "public_key",
                 user + "/actions/rotate",
                 "public_key");
+        // The letters after the first four look like a seed, as some do in every real key of this length.
+        String postQuantum = "UPQ2" + "SUA".repeat(700);
+        fields.forEach((path, field) -> assertThat(
+                        once(api, path, Map.of(field, postQuantum)).raw().body())
+                .contains("post-quantum keys"));
         List<String> pasted = List.of(
                 seed,
                 " " + seed.toLowerCase(Locale.ROOT),

@@ -73,14 +73,16 @@ public class Bodies {
         if (value == null) {
             throw ProblemException.of(ErrorCode.INVALID_REQUEST, "The body must be a JSON object.");
         }
-        refuseSeeds(text, type);
+        checkKeys(text, type);
         validate(value);
         return value;
     }
 
-    private void refuseSeeds(byte[] body, Class<?> type) {
+    private void checkKeys(byte[] body, Class<?> type) {
         for (String field : KEY_FIELDS.get(type)) {
-            KeyFields.refuseSeed(field, object(body).path(field).asText());
+            String text = object(body).path(field).asText();
+            KeyFields.refuseSeed(field, text);
+            KeyFields.refusePostQuantum(field, text);
         }
     }
 

@@ -2,12 +2,14 @@ package io.penstock.controlplane.platform.web;
 
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.PostQuantum;
 import io.penstock.support.problem.ProblemException;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Checks the fields that take a public nkey. No refusal repeats the value, since it may be a seed. */
 public final class KeyFields {
-    private static final Pattern SEED = Pattern.compile("S[OAUNCX][A-Z2-7]{56}", Pattern.CASE_INSENSITIVE);
+    private static final Pattern SEED = Pattern.compile("S[OAUNCX][A-Z2-7]{56,59}", Pattern.CASE_INSENSITIVE);
 
     /** No public key starts like this, so it also finds a seed that was cut short. */
     private static final Pattern SEED_START = Pattern.compile("S[OAUNCX][A-Z2-7]{20}", Pattern.CASE_INSENSITIVE);
@@ -38,11 +40,20 @@ public final class KeyFields {
 
     static void refuseSeed(String field, String text) {
         String joined = SPACE.matcher(text).replaceAll("");
-        if (SEED_START.matcher(joined).lookingAt() || SEED.matcher(joined).find()) {
+        // A long post-quantum public key has the look of a seed somewhere inside it.
+        boolean isPublic = PostQuantum.isKey(joined.toUpperCase(Locale.ROOT));
+        if (SEED_START.matcher(joined).lookingAt()
+                || (!isPublic && SEED.matcher(joined).find())) {
             throw ProblemException.invalid(
                     field,
                     "seed",
                     "this is a secret seed, not a public key. It was not stored, but it has left your machine: replace the key pair and send only the new public key");
+        }
+    }
+
+    static void refusePostQuantum(String field, String text) {
+        if (PostQuantum.isKey(SPACE.matcher(text).replaceAll("").toUpperCase(Locale.ROOT))) {
+            throw ProblemException.invalid(field, "nkey", PostQuantum.REFUSAL);
         }
     }
 
