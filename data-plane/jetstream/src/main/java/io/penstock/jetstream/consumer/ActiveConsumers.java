@@ -71,6 +71,10 @@ final class ActiveConsumers {
         byName.values().forEach(entry -> action.accept(entry.leader));
     }
 
+    boolean anyGivenUp() {
+        return byName.values().stream().anyMatch(entry -> entry.leader.live().givenUpCount() > 0);
+    }
+
     boolean wantsSubject(long sequence) {
         if (byName.size() > FEW) {
             return true;

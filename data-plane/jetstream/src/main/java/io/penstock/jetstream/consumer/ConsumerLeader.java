@@ -30,6 +30,7 @@ import io.penstock.protocol.jetstream.PriorityGroupState;
 import io.penstock.protocol.jetstream.ReplayPolicy;
 import java.util.List;
 import java.util.function.Consumer;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
 
 /**
  * One active consumer on the leader. It joins the copy of its state that runs ahead of the log, the delivery of messages
@@ -59,6 +60,10 @@ public final class ConsumerLeader {
     private DeadLetterWork deadLetters;
 
     private boolean started;
+
+    /** Whether a deletion waits for the dead-letter stream; nothing is delivered meanwhile. */
+    private boolean closing;
+
     private GroupLoop.Timer pause;
     private GroupLoop.Timer idleCheck;
     private long charged;
@@ -93,7 +98,9 @@ public final class ConsumerLeader {
                 if (live().deadLetters() != null) {
                     deadLetters().wake();
                 }
-                delivery.pump(allowance);
+                if (!closing) {
+                    delivery.pump(allowance);
+                }
             }
             if (!allowance.remains()) {
                 wake();
@@ -292,6 +299,12 @@ public final class ConsumerLeader {
         wake();
     }
 
+    /** See {@link ConsumerState#forgetGone}. */
+    void forgetGone(long from, long to) {
+        live().forgetGone(from, to, context.store());
+        chargeMemory();
+    }
+
     // --- clients ask ----------------------------------------------------------------------------------------------
 
     void acknowledge(AckSubject ack, String reply, long recipient, byte[] body, boolean leafLinked) {
@@ -306,7 +319,7 @@ public final class ConsumerLeader {
             // The message will be delivered again, and an answer would promise that it is not.
             return;
         }
-        if (leafLinked && key == ack.streamSequence() && acks.isForeign(ack)) {
+        if (key == ack.streamSequence() && acks.isForeign(ack, leafLinked)) {
             return;
         }
         acks.acknowledge(entry, ack, parsed, lastUsed);
@@ -391,6 +404,26 @@ public final class ConsumerLeader {
         lastUsed = context.loop().steady();
         change.accept(deadLetters());
         progress.afterLogged(logged);
+        wake();
+    }
+
+    public boolean isClosing() {
+        return closing;
+    }
+
+    public void setClosing(boolean next) {
+        closing = next;
+        wake();
+    }
+
+    /** Ends the redrive, and makes its unfinished messages dead letters again. */
+    public void returnRedriven() {
+        deadLetters().endRedrive();
+        for (PendingSet.Entry e = live().pending().from(RedrivenMessage.FIRST_KEY); e != null; e = e.next()) {
+            if (!e.dead()) {
+                acks.abandon(e, "the consumer was deleted");
+            }
+        }
         wake();
     }
 

@@ -56,6 +56,7 @@ public final class LedConsumers implements StreamEvents {
     private final Standby standby;
     private final ConsumerCounts counts;
     private final UnreadLosses losses;
+    private final GivenUpSweep givenUp;
     private final LayoutBound layouts = new LayoutBound();
 
     private boolean serving;
@@ -77,6 +78,7 @@ public final class LedConsumers implements StreamEvents {
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
         this.counts = new ConsumerCounts(context);
         this.losses = new UnreadLosses(machine, active);
+        this.givenUp = new GivenUpSweep(context, active, standby);
         this.acks = new AckInterest(context, check, new Acks());
     }
 
@@ -90,6 +92,7 @@ public final class LedConsumers implements StreamEvents {
         subscribe();
         active.forEach(leader -> leader.start(this::release));
         adoptAll();
+        givenUp.start();
     }
 
     /**
@@ -104,6 +107,7 @@ public final class LedConsumers implements StreamEvents {
         active.forEach(leader -> leader.stop(reason));
         inactivity.clear();
         watches.clear();
+        givenUp.stop();
         counts.restart();
     }
 
@@ -113,6 +117,7 @@ public final class LedConsumers implements StreamEvents {
             active.forEach(ConsumerLeader::resume);
             inactivity.clear();
             adoptAll();
+            givenUp.start();
         }
     }
 
@@ -358,6 +363,7 @@ public final class LedConsumers implements StreamEvents {
     @Override
     public void removed(long sequence, String subject) {
         active.removed(sequence, subject);
+        givenUp.removed();
     }
 
     @Override
@@ -382,6 +388,7 @@ public final class LedConsumers implements StreamEvents {
     @Override
     public void purged() {
         active.forEach(ConsumerLeader::purged);
+        givenUp.removed();
     }
 
     @Override

@@ -230,6 +230,7 @@ final class StreamConsumers {
             case ConsumerOps.SKIP -> consumer.skipTo(consumer.deliveredStream() + in.varint());
             case ConsumerOps.PASS_OVER -> consumer.passOver(consumer.deliveredStream() + in.varint());
             case ConsumerOps.DELIVER_WAITING -> consumer.deliverWaiting(in.varint(), now, now + consumer.ackWait(1));
+            case ConsumerOps.FORGET -> consumer.forgetGone(in.varint(), in.varint(), stream.store());
             default -> DeadLetterOps.apply(consumer, op, in, sequence -> retention.acknowledged(consumer, sequence));
         }
     }

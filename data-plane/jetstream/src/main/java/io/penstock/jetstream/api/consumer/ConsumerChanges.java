@@ -39,17 +39,7 @@ public final class ConsumerChanges {
         stream.ledConsumers().forgetCopy(name, one -> checkDelete(call, streamName, one.name(), one.config()));
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         checkDelete(call, streamName, name, config);
-        byte[] body = new ByteWriter(32).text(name).toBytes();
-        DeferredCleanup.propose(
-                stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, Calls.waiter(call, result -> {
-                    if (result == ApplyResult.Status.DONE) {
-                        Responder.success(call, "consumer_delete_response");
-                        call.account().advisories().consumer("DELETED", streamName, name, "delete");
-                        AuditEvents.consumer(call, "delete", streamName, config);
-                    } else {
-                        Responder.error(call, "consumer_delete_response", JsError.CONSUMER_NOT_FOUND.of());
-                    }
-                }));
+        new ConsumerDeletion(call, stream, name, config).start();
     }
 
     private static void checkDelete(ApiCall call, String stream, String name, ConsumerConfig config) {

@@ -13,6 +13,7 @@ import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.storage.MessageView;
 import java.util.function.Supplier;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 
 /**
  * What becomes of one consumer's messages after their delivery: acknowledgements, timeouts, and removal from the stream.
@@ -43,15 +44,13 @@ public final class AckProcessor {
     private final CumulativeAcks cumulative;
     private final Deferrals deferrals = new Deferrals();
     private final LastDeliveries lastDeliveries;
+    private final DeliveredTimes times;
 
     /** Null until something is counted. */
     private AckCounts counts;
 
     /** Null while no message waits or can wait for its key. */
     private KeyOrder order;
-
-    /** Null until an ack may be meant for another domain. */
-    private DeliveredTimes times;
 
     /** From this sequence on, pending messages may have been purged; 0 when none may. */
     private long purgedFrom;
@@ -68,11 +67,10 @@ public final class AckProcessor {
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
         this.lastDeliveries = new LastDeliveries(progress, deferrals, entry -> deliveredAt(entry) <= listeningSince);
         this.update = new DeadlineUpdate(progress);
+        this.times = new DeliveredTimes(context);
         this.cumulative = new CumulativeAcks(context, progress, messages -> {
             counts().acked(messages);
-            if (times != null) {
-                times.trim(progress.live());
-            }
+            times.trim(progress.live());
             wake.run();
         });
     }
@@ -94,7 +92,7 @@ public final class AckProcessor {
         order = null;
         deferrals.clear();
         lastDeliveries.clear();
-        times = null;
+        times.clear();
     }
 
     /** The waiting messages are checked against the new filter before any of them goes out. */
@@ -166,17 +164,14 @@ public final class AckProcessor {
         }
     }
 
-    /** Whether an ack is for a consumer of the same names in another domain. */
-    public boolean isForeign(AckSubject ack) {
-        if (times == null) {
-            times = new DeliveredTimes(context);
-        }
-        return times.isForeign(progress.live(), ack);
+    /** See {@link DeliveredTimes#isForeign}. */
+    public boolean isForeign(AckSubject ack, boolean strict) {
+        return times.isForeign(progress.live(), ack, strict);
     }
 
     /** A message went out for the first time. */
     public void noteTime(MessageView message) {
-        if (times != null) {
+        if (ConsumerRules.takesAcks(progress.live().config())) {
             times.add(message.sequence(), message.timestampNanos());
         }
     }
@@ -372,6 +367,15 @@ public final class AckProcessor {
         }
     }
 
+    /** Makes a message a dead letter although no worker has failed at it. */
+    public void abandon(PendingSet.Entry entry, String detail) {
+        if (entry.waiting()) {
+            progress.deliverWaiting(entry.streamSequence(), context.loop().steady());
+        }
+        progress.giveUp(entry.streamSequence(), DeadLetter.Reason.TERMINATED, detail);
+        finished(entry.streamSequence());
+    }
+
     private void reportTerminated(PendingSet.Entry entry, String reason) {
         long sequence = progress.live().shownSequence(entry.streamSequence());
         advisories()
@@ -381,9 +385,7 @@ public final class AckProcessor {
 
     /** No client will get this message again. */
     private void finished(long sequence) {
-        if (times != null) {
-            times.remove(sequence);
-        }
+        times.remove(sequence);
         deferrals.remove(sequence);
         lastDeliveries.forget(sequence);
         redeliveries.forget(sequence);
@@ -569,7 +571,7 @@ public final class AckProcessor {
 
     public long memoryBytes() {
         return redeliveries.memoryBytes()
-                + (times == null ? 0 : times.memoryBytes())
+                + times.memoryBytes()
                 + (order == null ? 0 : order.memoryBytes())
                 + deferrals.memoryBytes()
                 + lastDeliveries.memoryBytes();

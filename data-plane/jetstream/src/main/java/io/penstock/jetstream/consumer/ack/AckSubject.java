@@ -22,6 +22,9 @@ public record AckSubject(
     private static final int SHORT_TOKENS = 9;
     private static final int LONG_TOKENS = 11;
 
+    /** The nanoseconds of a message's time have more digits. */
+    private static final int MOST_PLACEHOLDER_DIGITS = 9;
+
     /** Reads a subject; null when it is not of this form. */
     public static AckSubject parse(String subject) {
         int tokens = 1;
@@ -72,6 +75,11 @@ public record AckSubject(
         } catch (NumberFormatException e) {
             return streamSequence;
         }
+    }
+
+    /** Whether a program built the subject from a sequence, with a placeholder for the time. */
+    boolean isHandMade() {
+        return subject.indexOf('.', timeAt) - timeAt <= MOST_PLACEHOLDER_DIGITS;
     }
 
     /** Whether the subject shows this message time. */

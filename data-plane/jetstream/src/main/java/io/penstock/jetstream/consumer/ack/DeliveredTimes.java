@@ -7,38 +7,54 @@ import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.storage.StorageException;
 
 /**
- * Tells a consumer's acks from those for a consumer of the same names behind a leaf link, by the message time in the ack
- * subject. It keeps the times of pending messages, so that a check needs no read. Owned by the loop.
+ * Tells a consumer's acks from those for another message with the same names and sequence, by the message time in the ack
+ * subject. That message was in an earlier stream of this name, or is behind a leaf link. It keeps the times of pending messages, so that a check needs no read. Owned by the loop.
  */
 final class DeliveredTimes {
     private final ConsumerContext context;
 
-    /** Rows of a stream sequence and its message's time. */
-    private final LongTable times = LongTable.ofWidth(2);
+    /** Rows of a stream sequence and its message's time; null until there is one. */
+    private LongTable times;
 
     DeliveredTimes(ConsumerContext context) {
         this.context = context;
     }
 
     void add(long sequence, long time) {
+        if (times == null) {
+            times = LongTable.ofWidth(2);
+        }
         times.set(times.add(sequence), 1, time);
     }
 
     void remove(long sequence) {
-        times.removeKey(sequence);
+        if (times != null) {
+            times.removeKey(sequence);
+        }
+    }
+
+    void clear() {
+        times = null;
     }
 
     /** Drops the oldest rows while their messages await no ack. */
     void trim(ConsumerState consumer) {
-        while (!times.isEmpty() && !consumer.pending().contains(times.get(times.first(), 0))) {
+        while (times != null && !times.isEmpty() && !consumer.pending().contains(times.get(times.first(), 0))) {
             times.remove(times.first());
         }
     }
 
-    /** Whether an ack would change the consumer although it does not name one of its messages. */
-    boolean isForeign(ConsumerState consumer, AckSubject ack) {
+    /**
+     * Whether an ack would change the consumer although it does not name one of its messages.
+     *
+     * @param strict whether an ack that cannot be checked counts as foreign
+     */
+    boolean isForeign(ConsumerState consumer, AckSubject ack, boolean strict) {
+        if (!strict && ack.isHandMade()) {
+            return false;
+        }
         long sequence = ack.streamSequence();
-        int at = times.find(sequence);
+        int at = times == null ? LongTable.NONE : times.find(sequence);
         if (at != LongTable.NONE) {
             return !ack.hasTime(times.get(at, 1));
         }
@@ -48,13 +64,13 @@ final class DeliveredTimes {
         }
         try {
             long time = context.store().timestampOf(sequence);
-            return time < 0 ? coversOthers : !ack.hasTime(time);
+            return time < 0 ? strict && coversOthers : !ack.hasTime(time);
         } catch (StorageException e) {
-            return true;
+            return strict;
         }
     }
 
     long memoryBytes() {
-        return times.memoryBytes();
+        return times == null ? 0 : times.memoryBytes();
     }
 }

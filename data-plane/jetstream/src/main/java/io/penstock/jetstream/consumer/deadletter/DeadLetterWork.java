@@ -11,6 +11,9 @@ import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.Locale;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 
 /** The dead letters and the redrive of one active consumer. Owned by the loop. */
 public final class DeadLetterWork {
@@ -57,6 +60,38 @@ public final class DeadLetterWork {
         redrive.stop();
         Redrive.Progress cancelling = progress.live().deadLetters().progress().in(Redrive.State.CANCELLING, "");
         progress.write(DeadLetterOps.advance(cancelling, List.of()));
+    }
+
+    /** Why no stream can take the consumer's dead letters, or null. */
+    public String missingTarget() {
+        String subject = progress.features().deadLetterSubject();
+        if (subject.isEmpty()) {
+            return "it has no " + ConsumerFeatures.DEAD_LETTER_SUBJECT;
+        }
+        return streams.taking(subject) == null ? StreamLookup.noStreamTakes(subject) : null;
+    }
+
+    /** How many messages would be in no stream without the consumer. An interest stream removes those that wait. */
+    public int onlyCopies() {
+        ConsumerState live = progress.live();
+        if (live.deadLetters() == null) {
+            return 0;
+        }
+        int copies = live.deadLetters().redriven().size();
+        if (context.machine().config().retention() == RetentionPolicy.INTEREST) {
+            copies += (int) live.deadLetters().waiting().stream()
+                    .filter(letter -> live.redriven(letter.sequence()) == null && progress.exists(letter.sequence()))
+                    .count();
+        }
+        return copies;
+    }
+
+    /** Cancels a running redrive. */
+    public void endRedrive() {
+        DeadLetterState letters = progress.live().deadLetters();
+        if (letters.redriving() && letters.progress().state() == Redrive.State.RUNNING) {
+            cancelRedrive();
+        }
     }
 
     /** Null when the consumer has no dead-letter subject and never had a dead letter. */

@@ -5,7 +5,7 @@
  * message could overtake one that a full stream refused, and make it look like a duplicate. A redriven message never
  * ends as {@code kept}, because its stream may not have it. Without a subject it waits, and if its headers no longer
  * fit it is stored without them. A reset keeps the waiting dead letters below its new start. An inactive consumer is
- * not deleted while any wait; an explicit delete drops them.
+ * not deleted while any wait; an explicit delete stores them first, and the redriven messages with them.
  *
  * <p>A redriven message lies whole in the consumer's state, so it needs no place in the stream and nobody else sees it.
  * The ack subject shows the original stream sequence and the time of the redrive, and that time identifies the entry.

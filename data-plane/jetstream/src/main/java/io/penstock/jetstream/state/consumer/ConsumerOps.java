@@ -26,8 +26,10 @@ public final class ConsumerOps {
     public static final int SKIP = 7;
     /** Passed without delivering, because its key is taken; distance. */
     public static final int PASS_OVER = 8;
-    /** First delivery of a message that was waiting or redriven; its sequence. Higher codes are {@link DeadLetterOps}. */
+    /** First delivery of a message that was waiting or redriven; its sequence. Codes 10 to 15 are {@link DeadLetterOps}. */
     public static final int DELIVER_WAITING = 9;
+    /** Forgets the given-up messages that have left the stream; first and last sequence. Release 0.6.0 lacks it. */
+    public static final int FORGET = 16;
 
     /** A larger buffer is dropped after its batch, because no account is charged for it. */
     private static final int MAX_KEPT_BYTES = 1 << 10;

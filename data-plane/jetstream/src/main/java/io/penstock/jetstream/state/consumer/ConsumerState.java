@@ -14,6 +14,8 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import io.penstock.storage.StreamStore;
+import java.util.stream.LongStream;
 
 /**
  * How far a consumer has come: what it delivered, what of it is acknowledged. The log keeps one of these per consumer;
@@ -266,7 +268,7 @@ public final class ConsumerState {
 
     /** How far {@link #ackAll} may go towards a sequence to acknowledge about {@code most} messages. */
     public long ackAllStep(long streamSequence, int most) {
-        if (pending.size() + (exhausted == null ? 0 : exhausted.size()) <= most) {
+        if (pending.size() + givenUpCount() <= most) {
             return streamSequence;
         }
         long end = pending.sequenceAfter(most, streamSequence);
@@ -312,6 +314,25 @@ public final class ConsumerState {
             redelivered--;
         }
         addExhausted(streamSequence);
+    }
+
+    public int givenUpCount() {
+        return exhausted == null ? 0 : exhausted.size();
+    }
+
+    /** The sequences of the given-up messages from this one on, to be read before the next change. */
+    public LongStream givenUpFrom(long from) {
+        return InitialSequences.keys(exhausted, from);
+    }
+
+    /** Forgets the given-up messages in a range that the stream does not hold. */
+    public void forgetGone(long from, long to, StreamStore store) {
+        givenUpFrom(from)
+                .takeWhile(sequence -> sequence <= to)
+                .filter(sequence -> store.nextSequence(SubjectFilter.ALL, sequence, sequence) == 0)
+                .boxed()
+                .toList()
+                .forEach(this::removeExhausted);
     }
 
     /** Puts off the next delivery of a pending message. */
@@ -509,7 +530,7 @@ public final class ConsumerState {
             long at = e.waiting() ? 0 : Math.max(0, e.deadline() - ackWait(e.deliveries()));
             entries.add(new ConsumerProgress.Pending(e.streamSequence(), e.reachedAt(), e.deliveries(), at));
         }
-        List<Long> givenUp = InitialSequences.keys(exhausted).boxed().toList();
+        List<Long> givenUp = givenUpFrom(0).boxed().toList();
         List<Long> first =
                 initial == null ? List.of() : initial.listed().boxed().toList();
         return new ConsumerProgress(
@@ -572,9 +593,9 @@ public final class ConsumerState {
                 | (mirrorReader ? MIRROR_READER : 0));
         out.varint(keptConsumer + 1).varint(keptStream);
         InitialSequences.encode(initial, out);
-        out.varint(exhausted == null ? 0 : exhausted.size());
+        out.varint(givenUpCount());
         if (exhausted != null) {
-            InitialSequences.keys(exhausted).forEach(out::varint);
+            givenUpFrom(0).forEach(out::varint);
         }
         pending.encode(out);
         if (extended) {

@@ -67,6 +67,7 @@ public final class ConsumerTable {
     private int snapshots;
     private long revision;
     private int flowControlled;
+    private long givenUp;
     private long memoryBytes;
 
     /** @param keepsDigest whether {@link #digest} will be asked for again and again */
@@ -154,6 +155,11 @@ public final class ConsumerTable {
         return flowControlled > 0;
     }
 
+    /** Whether any remembers a message that it has given up. */
+    public boolean anyGivenUp() {
+        return givenUp > 0;
+    }
+
     /** Rises with every change of a consumer. It is not replicated. */
     public long revision() {
         return revision;
@@ -203,6 +209,7 @@ public final class ConsumerTable {
         kinds.merge(Kind.of(consumer), 1, Integer::sum);
         flowControlled += isFlowControlled(consumer) ? 1 : 0;
         memoryBytes += consumer.memoryBytes();
+        givenUp += consumer.givenUpCount();
         changed(consumer);
     }
 
@@ -224,6 +231,7 @@ public final class ConsumerTable {
             byFilter.remove(consumer.filter(), consumer.id());
             kinds.computeIfPresent(Kind.of(consumer), (_, count) -> count == 1 ? null : count - 1);
             memoryBytes -= consumer.memoryBytes();
+            givenUp -= consumer.givenUpCount();
             stale.remove(name);
             revision++;
             flowControlled -= isFlowControlled(consumer) ? 1 : 0;
@@ -253,10 +261,12 @@ public final class ConsumerTable {
             byFilter.replace(writable.filter(), writable.id(), writable);
         }
         long before = writable.memoryBytes();
+        givenUp -= writable.givenUpCount();
         try {
             change.accept(writable);
         } finally {
             memoryBytes += writable.memoryBytes() - before;
+            givenUp += writable.givenUpCount();
             changed(writable);
         }
         assert checkProgress(writable);

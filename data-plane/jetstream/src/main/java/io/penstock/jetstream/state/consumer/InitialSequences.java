@@ -30,11 +30,11 @@ record InitialSequences(SequenceBitmap sequences, long resumeAfter) {
         return LongStream.concat(sequences.stream(), LongStream.of(resumeAfter));
     }
 
-    /** The keys of a table, which may be null. */
-    static LongStream keys(LongTable table) {
+    /** The keys of a table, which may be null, from this one on. */
+    static LongStream keys(LongTable table, long from) {
         return table == null
                 ? LongStream.empty()
-                : IntStream.iterate(table.first(), at -> at != LongTable.NONE, table::next)
+                : IntStream.iterate(table.ceiling(from), at -> at != LongTable.NONE, table::next)
                         .mapToLong(at -> table.get(at, 0));
     }
 
