@@ -38,7 +38,7 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
     private static final String REDRIVEN = "redriven";
 
     static ArchiveEntry write(ConsumerState consumer, long now) {
-        ConsumerProgress progress = consumer.progress();
+        ConsumerProgress progress = consumer.portable().progress();
         ObjectNode node = JetStreamJson.object();
         ConsumerConfig named =
                 consumer.config().toBuilder().name(consumer.name()).build();

@@ -206,11 +206,13 @@ public final class ConsumerLeader {
         wake();
     }
 
-    void reconfigured(ConsumerConfig next) {
+    void reconfigured(ConsumerState committed) {
         ConsumerConfig before = config();
-        live().configure(next);
+        live().configure(committed.config());
         if (!ConsumerState.filterOf(before).patterns().equals(live().filter().patterns())) {
             acks.filterChanged();
+            live().earlierJobs(committed.earlierJobs());
+            delivery.filterChanged();
         }
         delivery.reconfigured(before);
         restartTimers();
@@ -229,6 +231,7 @@ public final class ConsumerLeader {
     void resync(ConsumerState committed) {
         reset(committed);
         progress.dropReplies();
+        delivery.restartLookBack();
         resume();
     }
 
@@ -294,7 +297,7 @@ public final class ConsumerLeader {
     }
 
     void purged() {
-        delivery.undelivered().forget();
+        delivery.purged();
         acks.purged();
         wake();
     }
@@ -440,7 +443,7 @@ public final class ConsumerLeader {
     /** Counts the undelivered messages as far as the allowance goes; answers whether the count is complete. */
     boolean count(Allowance allowance) {
         lastCounted = context.loop().steady();
-        return delivery.undelivered().advance(live(), allowance);
+        return delivery.count(allowance);
     }
 
     /** Until when a client used the consumer: now, an earlier time by the steady clock, or {@link Long#MIN_VALUE}. */

@@ -31,6 +31,7 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import io.penstock.jetstream.consumer.context.Handovers;
 
 /**
  * The consumers of one stream on its leader. A consumer has a {@link ConsumerLeader} only while it is active: from a pull
@@ -72,7 +73,7 @@ public final class LedConsumers implements StreamEvents {
             BooleanSupplier moving,
             PromotionCheck check) {
         this.standby = new Standby(account, machine, check);
-        this.context = new ConsumerContext(group, account, machine, moving, standby::handingOver);
+        this.context = new ConsumerContext(group, account, machine, moving, standby::handingOver, new Handovers());
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
@@ -321,6 +322,7 @@ public final class LedConsumers implements StreamEvents {
         String subject = config.deliverSubject();
         if (!consumer.pending().isEmpty()
                 || consumer.hasDeadLetterWork()
+                || consumer.earlierJobs() != null
                 || context.pauseRemaining(config) > 0
                 || config.replayPolicy() == ReplayPolicy.ORIGINAL
                 || (!subject.isEmpty() && context.account().hasInterest(Subjects.fromUtf8(subject)))) {
@@ -413,7 +415,7 @@ public final class LedConsumers implements StreamEvents {
         losses.consumersChanged();
         ConsumerLeader leader = active.get(state.name());
         if (leader != null) {
-            leader.reconfigured(state.config());
+            leader.reconfigured(state);
             active.reconfigured(leader);
         }
         if (serving) {

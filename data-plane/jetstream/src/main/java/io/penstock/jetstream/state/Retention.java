@@ -207,7 +207,7 @@ final class Retention {
             return;
         }
         searches.finishFor(sequence);
-        Predicate<ConsumerState> needs = consumer -> consumer.needs(sequence) && retains(consumer);
+        Predicate<ConsumerState> needs = consumer -> (consumer.needs(sequence) || looksBackFor(consumer, sequence)) && retains(consumer);
         if (consumers.byFilter().anyUnfiltered(needs)) {
             return;
         }
@@ -215,6 +215,10 @@ final class Retention {
         if (subject == null || !consumers.byFilter().anyMatching(subject, needs)) {
             stream.remove(sequence, subject, false);
         }
+    }
+
+    private boolean looksBackFor(ConsumerState consumer, long sequence) {
+        return consumer.earlierJobs() != null && consumer.earlierJobs().includes(sequence, store.subjectOf(sequence));
     }
 
     /** Interest changed: removes what nobody waits for any more. */

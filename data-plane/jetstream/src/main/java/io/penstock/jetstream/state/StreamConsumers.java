@@ -21,6 +21,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import io.penstock.jetstream.state.consumer.EarlierJobs;
 
 /** Applies the records that create, change and remove the consumers of one stream, and those with their progress. */
 final class StreamConsumers {
@@ -127,14 +128,25 @@ final class StreamConsumers {
 
     private void configure(ConsumerState before, ConsumerConfig next) {
         ConsumerState consumer = table.configure(before, ConsumerRules.withRequiredLevel(next));
+        boolean refiltered = !before.filter().patterns().equals(consumer.filter().patterns());
+        if (refiltered && takesEarlierJobs(consumer)) {
+            EarlierJobs earlier = EarlierJobs.after(before.filter(), consumer.filter(), before.earlierJobs());
+            consumer = table.edit(consumer, changed -> changed.earlierJobs(earlier));
+        }
         noteChanged(consumer);
         stream.touched();
         if (!searches.contains(consumer.name())) {
             stream.events().consumerChanged(consumer, before.config());
         }
-        if (!before.filter().patterns().equals(consumer.filter().patterns())) {
+        if (refiltered) {
             retention.interestChanged();
         }
+    }
+
+    private boolean takesEarlierJobs(ConsumerState consumer) {
+        return stream.safeRules()
+                && stream.config().retention() == RetentionPolicy.WORKQUEUE
+                && ConsumerRules.isWorker(consumer);
     }
 
     /** Removes a consumer; answers whether it was there. */
@@ -230,6 +242,11 @@ final class StreamConsumers {
             case ConsumerOps.SKIP -> consumer.skipTo(consumer.deliveredStream() + in.varint());
             case ConsumerOps.PASS_OVER -> consumer.passOver(consumer.deliveredStream() + in.varint());
             case ConsumerOps.DELIVER_WAITING -> consumer.deliverWaiting(in.varint(), now, now + consumer.ackWait(1));
+            case ConsumerOps.EARLIER_JOB -> {
+                // The leader may have written it before it applied another change of filters.
+                boolean current = in.varint() == EarlierJobs.tag(consumer.filter());
+                consumer.takeEarlierJob(in.varint(), current);
+            }
             case ConsumerOps.FORGET -> consumer.forgetGone(in.varint(), in.varint(), stream.store());
             default -> DeadLetterOps.apply(consumer, op, in, sequence -> retention.acknowledged(consumer, sequence));
         }

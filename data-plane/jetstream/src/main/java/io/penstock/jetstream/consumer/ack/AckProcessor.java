@@ -480,6 +480,13 @@ public final class AckProcessor {
         }
     }
 
+    /** Leaves the entry that {@link #nextRedelivery} answered to another consumer of the work queue. */
+    public void handOver(PendingSet.Entry entry) {
+        redeliveries.remove(pending(), entry);
+        progress.exhaust(entry.streamSequence());
+        finished(entry.streamSequence());
+    }
+
     /** The waiting message to hand out next; null when none may go or the allowance is used up. */
     public PendingSet.Entry nextWaiting(KeyOrder keys, Allowance allowance) {
         for (long sequence = keys.nextReady(); sequence != 0 && allowance.remains(); sequence = keys.nextReady()) {

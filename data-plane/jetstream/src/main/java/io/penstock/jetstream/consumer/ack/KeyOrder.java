@@ -135,6 +135,13 @@ public final class KeyOrder {
         knownBelow = sequence + 1;
     }
 
+    /** A message below the consumer's position has become a waiting one. */
+    public void inserted(long sequence) {
+        if (sequence < knownBelow) {
+            add(sequence, subjectOf(sequence), true);
+        }
+    }
+
     private void add(long sequence, String subject, boolean waiting) {
         if (features.keyToken() == 0) {
             if (waiting) {

@@ -28,7 +28,8 @@ public record ConsumerContext(
         AccountContext account,
         StreamMachine machine,
         BooleanSupplier moving,
-        BooleanSupplier handingOver) {
+        BooleanSupplier handingOver,
+        Handovers handovers) {
     public GroupContext group() {
         return shared.context();
     }

@@ -121,6 +121,13 @@ public final class ProgressWriter {
         written();
     }
 
+    /** See {@link ConsumerState#takeEarlierJob}. */
+    public void takeEarlierJob(long tag, long sequence) {
+        live.takeEarlierJob(sequence, true);
+        ops.earlierJob(tag, sequence);
+        written();
+    }
+
     /** Notes the first delivery of a waiting message; answers its deadline. */
     public long deliverWaiting(long sequence, long steady) {
         long deadline = steady + live.ackWait(1);
@@ -288,6 +295,15 @@ public final class ProgressWriter {
         });
     }
 
+    /** Whether the log has yet to apply the ack of this message, so that a work queue still holds it. */
+    public boolean isLeaving(long sequence) {
+        return !live.needs(sequence) && committed().pending().contains(sequence);
+    }
+
+    ConsumerState committed() {
+        return context.machine().consumer(live.name());
+    }
+
     /** Whether nothing is pending and the log's state is the same, so that the copy can be given up. */
     public boolean settled() {
         ConsumerState committed = context.machine().consumer(live.name());
@@ -295,6 +311,7 @@ public final class ProgressWriter {
                 && waiting.isEmpty()
                 && live.pending().isEmpty()
                 && committed.pending().isEmpty()
+                && committed.earlierJobs() == null
                 && !live.hasDeadLetterWork()
                 && !committed.hasDeadLetterWork()
                 && committed.deliveredStream() == live.deliveredStream()

@@ -16,7 +16,6 @@ import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.PendingSet;
-import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ApiError;
@@ -24,10 +23,6 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.ReplayPolicy;
 import io.penstock.storage.MessageView;
-import io.penstock.storage.NotCachedException;
-import io.penstock.storage.StorageException;
-import io.penstock.storage.StreamStore;
-import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,10 +37,8 @@ public final class Delivery {
     /** Nothing new is delivered while so many dead letters wait, whatever max_ack_pending allows. */
     private static final int MOST_WAITING_DEAD_LETTERS = 1_000;
 
-    /** One ack recovers at most so many deliveries of an earlier leader. */
-    private static final int MOST_RECOVERED = 256;
-
     private static final long MEMORY_RETRY_NANOS = 1_000_000_000L;
+    private static final long HANDOVER_RETRY_NANOS = 100_000_000L;
 
     private final ConsumerContext context;
     private final ProgressWriter progress;
@@ -58,6 +51,10 @@ public final class Delivery {
     private final Outlet outlet;
     private final ReplayPace pace = new ReplayPace();
     private final EgressPace egress;
+    private final MovedJobs moved;
+
+    /** Null unless the consumer has earlier jobs. */
+    private LookBack lookBack;
 
     /** Exactly one of these two is set between start and stop. */
     private PullQueue pulls;
@@ -81,9 +78,12 @@ public final class Delivery {
         this.undelivered = new PendingCount(context.machine());
         this.egress = new EgressPace(context.account());
         this.outlet = new Outlet(context.account(), progress, wake);
+        this.moved = new MovedJobs(context, progress, acks);
+        this.lookBack = live().earlierJobs() == null ? null : new LookBack(context.store(), progress, acks, undelivered);
     }
 
     public void start() {
+        restartLookBack();
         if (config().replayPolicy() == ReplayPolicy.ORIGINAL) {
             pace.begin(context.store().state().lastSequence());
         }
@@ -100,6 +100,7 @@ public final class Delivery {
     }
 
     public void stop(String reason) {
+        context.handovers().remove(progress);
         cursor.release();
         outlet.abandon();
         if (pulls != null) {
@@ -137,8 +138,29 @@ public final class Delivery {
         }
     }
 
+    public void filterChanged() {
+        moved.filterChanged();
+        restartLookBack();
+    }
+
+    /** Begins the search for earlier jobs where the leader's copy stands. */
+    public void restartLookBack() {
+        lookBack = live().earlierJobs() == null ? null : new LookBack(context.store(), progress, acks, undelivered);
+        if (lookBack != null) {
+            lookBack.awaitLog(wake);
+        }
+    }
+
+    public void purged() {
+        undelivered.forget();
+        if (lookBack != null) {
+            lookBack.recount();
+        }
+    }
+
     /** The consumer was set back, or went back to the log's state. */
     public void reset() {
+        restartLookBack();
         forget();
         outlet.abandon();
         if (push != null) {
@@ -156,10 +178,21 @@ public final class Delivery {
 
     /** Hands out what it can, as far as the allowance goes. */
     public void pump(Allowance allowance) {
-        boolean more = true;
+        boolean more = lookBack != null;
+        while (more && hasRoomForEarlierJobs()) {
+            more = lookBack.take(allowance);
+        }
+        if (live().earlierJobs() == null) {
+            lookBack = null;
+        }
+        more = true;
         while (more && allowance.remains() && !cursor.reading() && !outlet.isFull() && hasReceiver()) {
             more = deliverNext(allowance);
         }
+    }
+
+    private boolean hasRoomForEarlierJobs() {
+        return live().pending().waiting() <= KeyOrder.MOST_WAITING - LookBack.BATCH && !tooManyWaiting();
     }
 
     private boolean hasReceiver() {
@@ -181,6 +214,11 @@ public final class Delivery {
     private boolean deliverNext(Allowance allowance) {
         boolean paused = context.pauseRemaining(config()) > 0;
         PendingSet.Entry again = paused ? null : acks.nextRedelivery(allowance);
+        if (again != null && moved.isAnothers(again.streamSequence())) {
+            acks.handOver(again);
+            allowance.spend(1);
+            return true;
+        }
         if (again == null && !paused && (!allowance.remains() || stalled())) {
             return false;
         }
@@ -191,11 +229,19 @@ public final class Delivery {
                 return false;
             }
         }
+        if (again == null && !paused && lookBack != null) {
+            // New jobs come behind the earlier ones. While there is room, the search for those goes on.
+            return !hasRoomForEarlierJobs() && atEnd();
+        }
         long sequence = again != null ? again.streamSequence() : paused ? 0 : nextNew(allowance);
         if (sequence == 0) {
             return allowance.remains() && atEnd();
         }
-        MessageView message = undelivered.advance(live(), allowance) ? cursor.load(sequence) : null;
+        if (moved.isWithFormer(sequence)) {
+            wakeIn(HANDOVER_RETRY_NANOS);
+            return atEnd();
+        }
+        MessageView message = count(allowance) ? cursor.load(sequence) : null;
         if (message == null) {
             return false;
         }
@@ -405,44 +451,11 @@ public final class Delivery {
             return;
         }
         long now = context.loop().steady();
-        for (long sequence : undeliveredUpTo(ack)) {
+        for (long sequence : UnloggedDeliveries.upTo(ack, live, context.store(), undelivered)) {
             acks.delivered(sequence, null, now);
             forget();
             wake.run();
         }
-    }
-
-    /** The new messages up to that of an ack. Empty unless the ack's time and consumer sequence fit them. */
-    private List<Long> undeliveredUpTo(AckSubject ack) {
-        StreamStore store = context.store();
-        SubjectFilter filter = live().filter();
-        // The ack may be for a deleted consumer of this name, so no other message may use up its only delivery.
-        int limit = config().maxDeliver() == 1 ? 1 : MOST_RECOVERED;
-        long most = Math.min(ack.consumerSequence() - live().deliveredConsumer(), limit);
-        long last = ack.streamSequence();
-        long from = live().nextSequence();
-        List<Long> found = new ArrayList<>();
-        try {
-            if (from > last || Scans.sliceEnd(store, filter, from, new Allowance(MOST_RECOVERED)) < last) {
-                return List.of();
-            }
-            while (found.size() < most) {
-                long next = store.nextSequence(filter, from, last);
-                if (next == 0) {
-                    break;
-                }
-                if (!undelivered.hides(live(), next)) {
-                    found.add(next);
-                }
-                if (next == last) {
-                    return ack.hasTime(store.timestampOf(last)) ? found : List.of();
-                }
-                from = next + 1;
-            }
-        } catch (StorageException | NotCachedException e) {
-            LOG.debug("consumer {} cannot check an ack: {}", subjectNames, e.getMessage());
-        }
-        return List.of();
     }
 
     // --- receivers ------------------------------------------------------------------------------------------------
@@ -486,7 +499,7 @@ public final class Delivery {
 
     /** What could be handed out now, new messages and redeliveries; {@link Long#MAX_VALUE} while that is not known. */
     private long available() {
-        return undelivered.advance(live(), Allowance.ofRequest())
+        return count(Allowance.ofRequest())
                 ? numPending() + live().pending().queued()
                 : Long.MAX_VALUE;
     }
@@ -532,8 +545,13 @@ public final class Delivery {
         return push != null && push.active();
     }
 
+    /** Counts the undelivered messages as far as the allowance goes; answers whether the count is complete. */
+    public boolean count(Allowance allowance) {
+        return undelivered.advance(live(), allowance) && (lookBack == null || lookBack.count(allowance));
+    }
+
     public long numPending() {
-        return undelivered.of(live()) + live().pending().waiting();
+        return undelivered.of(live()) + live().pending().waiting() + (lookBack == null ? 0 : lookBack.left());
     }
 
     public PendingCount undelivered() {

@@ -30,6 +30,8 @@ public final class ConsumerOps {
     public static final int DELIVER_WAITING = 9;
     /** Forgets the given-up messages that have left the stream; first and last sequence. Release 0.6.0 lacks it. */
     public static final int FORGET = 16;
+    /** Makes one of the {@link EarlierJobs} a waiting message; the filter's tag, and the job's sequence or the end. */
+    public static final int EARLIER_JOB = 17;
 
     /** A larger buffer is dropped after its batch, because no account is charged for it. */
     private static final int MAX_KEPT_BYTES = 1 << 10;
@@ -70,6 +72,10 @@ public final class ConsumerOps {
 
     public void deliverWaiting(long sequence) {
         out.u8(DELIVER_WAITING).varint(sequence);
+    }
+
+    public void earlierJob(long tag, long sequence) {
+        out.u8(EARLIER_JOB).varint(tag).varint(sequence);
     }
 
     /** Adds one of the {@link DeadLetterOps}. */

@@ -162,7 +162,8 @@ public final class ConsumerRules {
         }
     }
 
-    private static boolean isWorker(ConsumerState consumer) {
+    /** Whether a consumer of a work queue has its subjects to itself. */
+    public static boolean isWorker(ConsumerState consumer) {
         return counts(consumer.config()) && !consumer.isMirrorReader();
     }
 

@@ -34,6 +34,9 @@ public final class ConsumerState {
     /** Another such bit; see {@link #isMirrorReader}. */
     private static final long MIRROR_READER = 1L << 60;
 
+    /** Another such bit: {@link EarlierJobs} come behind the origin. Release 0.6.0 lacks it. */
+    private static final long LOOKS_BACK = 1L << 59;
+
     private final int id;
     private final String name;
     private final long created;
@@ -55,6 +58,7 @@ public final class ConsumerState {
     /** The number of the table's snapshot that this object was made after; see {@link ConsumerTable#edit}. */
     int snapshot;
 
+    private EarlierJobs earlier;
     private ConsumerOrigin origin;
     private boolean mirrorReader;
 
@@ -98,6 +102,7 @@ public final class ConsumerState {
         highestDelivered = other.highestDelivered;
         exhausted = other.exhausted == null ? null : other.exhausted.copy();
         initial = other.initial;
+        earlier = other.earlier;
 
         startSequence = other.startSequence;
         deliveredConsumer = other.deliveredConsumer;
@@ -131,6 +136,7 @@ public final class ConsumerState {
         startSequence = sequence;
         deliveredStream = sequence - 1;
         initial = null;
+        earlier = null;
     }
 
     /** Begins with these sequences, which nobody changes any more, then goes on behind {@code last}. */
@@ -187,6 +193,45 @@ public final class ConsumerState {
         highestDelivered = highestDelivered();
         pending.add(streamSequence, deliveredConsumer + 1, deliveredStream, 0, 0);
         deliveredStream = streamSequence;
+    }
+
+    /** Null unless a work queue may have jobs that the consumer went past under another filter. */
+    public EarlierJobs earlierJobs() {
+        return earlier;
+    }
+
+    public void earlierJobs(EarlierJobs next) {
+        earlier = next;
+    }
+
+    /** Makes one of them a waiting message, or ends them. The search goes on from there only if it is {@code current}. */
+    public void takeEarlierJob(long sequence, boolean current) {
+        if (current && earlier != null) {
+            earlier = sequence == EarlierJobs.END ? null : new EarlierJobs(earlier.reached(), sequence + 1);
+        }
+        if (sequence > deliveredStream || pending.contains(sequence)) {
+            return;
+        }
+        PendingSet.Entry behind = pending.from(sequence);
+        boolean last = behind == null || behind.streamSequence() > deliveredStream;
+        highestDelivered = highestDelivered();
+        startSequence = Math.min(startSequence, sequence);
+        keptConsumer = keptStream >= sequence ? -1 : keptConsumer;
+        removeExhausted(sequence);
+        pending.add(sequence, last ? deliveredConsumer + 1 : behind.reachedAt(), sequence - 1, 0, 0);
+    }
+
+    /** The consumer for a backup or a standby, which have no place for earlier jobs. It is set back to the first of them. */
+    public ConsumerState portable() {
+        if (earlier == null) {
+            return this;
+        }
+        // This may be a snapshot, which another thread must not copy.
+        ByteWriter out = new ByteWriter(512);
+        encode(out);
+        ConsumerState rewound = decode(new ByteReader(out.toBytes()));
+        rewound.reset(Math.min(earlier.next(), ackFloorStream() + 1));
+        return rewound;
     }
 
     /** Notes the first delivery of a message that was waiting or redriven. */
@@ -508,6 +553,7 @@ public final class ConsumerState {
         return FIXED_BYTES
                 + configBytes
                 + (origin == null ? 0 : origin.memoryBytes())
+                + (earlier == null ? 0 : earlier.memoryBytes())
                 + progressBytes()
                 + ofDeadLetters
                 + (initial == null ? 0 : initial.sequences().memoryBytes());
@@ -590,6 +636,7 @@ public final class ConsumerState {
         out.varint(epoch
                 | (extended ? EXTENDED : 0)
                 | (origin == null ? 0 : HAS_ORIGIN)
+                | (earlier == null ? 0 : LOOKS_BACK)
                 | (mirrorReader ? MIRROR_READER : 0));
         out.varint(keptConsumer + 1).varint(keptStream);
         InitialSequences.encode(initial, out);
@@ -606,6 +653,9 @@ public final class ConsumerState {
         }
         if (origin != null) {
             origin.write(out);
+        }
+        if (earlier != null) {
+            earlier.write(out);
         }
     }
 
@@ -627,7 +677,7 @@ public final class ConsumerState {
         ackedAt = in.varint();
         redelivered = in.varint();
         long flagged = in.varint();
-        epoch = flagged & ~(EXTENDED | HAS_ORIGIN | MIRROR_READER);
+        epoch = flagged & ~(EXTENDED | HAS_ORIGIN | MIRROR_READER | LOOKS_BACK);
         mirrorReader = (flagged & MIRROR_READER) != 0;
         keptConsumer = in.varint() - 1;
         keptStream = in.varint();
@@ -641,5 +691,6 @@ public final class ConsumerState {
             deadLetters = in.bool() ? DeadLetterState.decode(in) : null;
         }
         origin = (flagged & HAS_ORIGIN) == 0 ? null : ConsumerOrigin.read(in);
+        earlier = (flagged & LOOKS_BACK) == 0 ? null : EarlierJobs.read(in);
     }
 }

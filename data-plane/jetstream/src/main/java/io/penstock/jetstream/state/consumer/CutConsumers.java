@@ -25,7 +25,7 @@ public record CutConsumers(boolean whole, Map<String, byte[]> changed, List<Stri
         now.forEach((name, consumer) -> {
             if (before == null || before.get(name) != consumer) {
                 ByteWriter encoded = new ByteWriter(512);
-                consumer.encode(encoded);
+                consumer.portable().encode(encoded);
                 out.text(name).varint(encoded.length()).raw(encoded);
             }
         });
