@@ -109,6 +109,11 @@ public final class ClientConnection extends UserConnection {
         }
     }
 
+    @Override
+    public void probed(RoutingAccount account, String answer) {
+        lane.loop.execute(() -> pulls.pace().probed(account, answer));
+    }
+
     private void whileHolding() {
         if (isClosing()) {
             return;

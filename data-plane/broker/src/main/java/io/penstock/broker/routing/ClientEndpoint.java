@@ -28,6 +28,9 @@ public interface ClientEndpoint extends Connection {
     /** Holds the message that is delivered next, if this kind of client can acknowledge it. */
     default void hold(Lane from, RoutingAccount account, String sid, HoldMark mark) {}
 
+    /** A consumer's leader wants an answer on this subject once the client's output is short. From any thread. */
+    default void probed(RoutingAccount account, String answer) {}
+
     /** A subscription of this client has left its graph; from any thread. */
     void forget(SubscriptionEntry subscription);
 

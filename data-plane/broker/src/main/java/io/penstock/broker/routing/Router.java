@@ -368,6 +368,9 @@ public final class Router {
     private int deliverToClient(Envelope message, DeliveryPlan.Hop hop, SubscriptionTarget.Client target) {
         ClientEndpoint receiver = target.client();
         SubscriptionEntry sub = hop.sub();
+        if (LinkProbes.take(message, sub, receiver)) {
+            return 1;
+        }
         if (!receiver.echoes() && receiver == message.connection() && !message.isForwarded()) {
             return 0;
         }

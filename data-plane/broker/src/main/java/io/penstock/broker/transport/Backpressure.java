@@ -44,6 +44,9 @@ public final class Backpressure {
     /** Whether waiting for this receiver did not help, so that nobody does until it has caught up. */
     private volatile boolean lagging;
 
+    /** Runs when this receiver has caught up, or is null; on the loop. */
+    private Runnable onCaughtUp;
+
     /** As a publisher; on the loop. */
     private ScheduledFuture<?> stallTimer;
 
@@ -109,6 +112,18 @@ public final class Backpressure {
         if ((lagging || !waiting.isEmpty()) && hasCaughtUp()) {
             lagging = false;
             releaseAll();
+        }
+        if (onCaughtUp != null && hasCaughtUp()) {
+            connection.lane.loop.execute(onCaughtUp);
+            onCaughtUp = null;
+        }
+    }
+
+    /** Runs an action once little output waits, in place of an earlier one; on the loop. */
+    public void whenCaughtUp(Runnable action) {
+        onCaughtUp = hasCaughtUp() ? null : action;
+        if (onCaughtUp == null) {
+            action.run();
         }
     }
 

@@ -31,6 +31,7 @@ import io.penstock.protocol.jetstream.ReplayPolicy;
 import java.util.List;
 import java.util.function.Consumer;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.jetstream.consumer.delivery.Puller;
 
 /**
  * One active consumer on the leader. It joins the copy of its state that runs ahead of the log, the delivery of messages
@@ -327,7 +328,7 @@ public final class ConsumerLeader {
         }
         acks.acknowledge(entry, ack, parsed, lastUsed);
         if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
-            pull(ack.stream(), reply, recipient, Resent.NO, parsed.rest());
+            pull(ack.stream(), reply, new Puller(recipient, null), Resent.NO, parsed.rest());
         } else if (reply != null && parsed.kind() == AckBody.Kind.HOLD) {
             tellRaisedHold(HoldAck.parse(parsed.argument()), reply);
         } else if (reply != null) {
@@ -359,9 +360,9 @@ public final class ConsumerLeader {
     }
 
     /** @param stream the stream's name as the request has it, in wire bytes */
-    void pull(String stream, String reply, long recipient, Resent resent, byte[] body) {
+    void pull(String stream, String reply, Puller puller, Resent resent, byte[] body) {
         lastUsed = context.loop().steady();
-        delivery.pull(stream, reply, recipient, resent, body);
+        delivery.pull(stream, reply, puller, resent, body);
         chargeMemory();
     }
 

@@ -32,6 +32,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import io.penstock.jetstream.consumer.context.Handovers;
+import io.penstock.jetstream.consumer.delivery.Puller;
 
 /**
  * The consumers of one stream on its leader. A consumer has a {@link ConsumerLeader} only while it is active: from a pull
@@ -511,7 +512,7 @@ public final class LedConsumers implements StreamEvents {
     }
 
     /** Takes a pull request for a consumer that {@link #get} finds. */
-    public void pull(String stream, String name, String reply, long recipient, Resent resent, byte[] body) {
+    public void pull(String stream, String name, String reply, Puller puller, Resent resent, byte[] body) {
         if (!serving) {
             return;
         }
@@ -525,7 +526,7 @@ public final class LedConsumers implements StreamEvents {
             }
             leader = activate(machine.consumer(name));
         }
-        leader.pull(Subjects.fromUtf8(stream), reply, recipient, resent, body);
+        leader.pull(Subjects.fromUtf8(stream), reply, puller, resent, body);
         inactivity.used(leader);
     }
 

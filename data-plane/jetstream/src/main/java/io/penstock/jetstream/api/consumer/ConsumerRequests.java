@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.OwnConsumers;
 import io.penstock.broker.internal.PullBody;
-import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.Resent;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Pages;
@@ -33,6 +32,7 @@ import io.penstock.protocol.jetstream.PullRequest;
 import io.penstock.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
+import io.penstock.jetstream.consumer.delivery.Puller;
 
 /** Requests that look at consumers, and requests for messages. */
 public final class ConsumerRequests {
@@ -171,8 +171,8 @@ public final class ConsumerRequests {
         if (wouldBreakOrder(call, owner, name, config)) {
             timeOut(call);
         } else {
-            long recipient = Recipient.parse(Headers.value(call.headers(), Recipient.HEADER));
-            owner.ledConsumers().pull(call.askedName(stream), name, call.reply(), recipient, resent, call.body());
+            Puller puller = Puller.of(call.headers());
+            owner.ledConsumers().pull(call.askedName(stream), name, call.reply(), puller, resent, call.body());
         }
     }
 

@@ -202,7 +202,7 @@ public final class Delivery {
             return false;
         }
         if (push == null) {
-            return !pulls.isEmpty();
+            return pulls.canTake();
         }
         long wait = push.open() ? push.rateWait(context.loop().steady()) : -1;
         if (wait > 0) {
@@ -407,7 +407,7 @@ public final class Delivery {
             pulls.gone();
         }
         // The requests that are left stand by, so for them there is no message.
-        return config().priorityPolicy() != null && atEnd();
+        return config().priorityPolicy() != null && !pulls.isHoldingBack() && atEnd();
     }
 
     /**
@@ -461,14 +461,14 @@ public final class Delivery {
     // --- receivers ------------------------------------------------------------------------------------------------
 
     /** Takes a pull request in. An account that is out of memory may have one waiting for each consumer. */
-    public void pull(String stream, String reply, long recipient, Resent resent, byte[] body) {
+    public void pull(String stream, String reply, Puller puller, Resent resent, byte[] body) {
         if (pulls == null) {
             context.status(reply, "409 Consumer is push based", "");
             return;
         }
         if (resent == Resent.REPLACES) {
-            pulls.cancel(reply, recipient);
-        } else if (resent == Resent.HANDED_OVER && pulls.wasCancelled(reply, recipient)) {
+            pulls.cancel(reply, puller.recipient());
+        } else if (resent == Resent.HANDED_OVER && pulls.wasCancelled(reply, puller.recipient())) {
             return;
         }
         ApiError refusal = null;
@@ -480,7 +480,7 @@ public final class Delivery {
         if (refusal == null) {
             String names =
                     stream.equals(streamToken) ? subjectNames : stream + subjectNames.substring(streamToken.length());
-            pulls.request(names, reply, recipient, resent != Resent.NO, body);
+            pulls.request(names, reply, puller, resent != Resent.NO, body);
         } else {
             pulls.dropDead(context.loop().steady());
             context.refusePull(reply, refusal);
@@ -512,6 +512,9 @@ public final class Delivery {
     }
 
     public boolean answerFlowControl(String subject) {
+        if (config().deliverSubject().isEmpty()) {
+            new LinkPace(context, outlet, wake).answered(subject);
+        }
         return push != null && push.answered(subject);
     }
 

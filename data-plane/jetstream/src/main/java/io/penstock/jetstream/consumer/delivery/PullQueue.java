@@ -15,6 +15,7 @@ import io.penstock.protocol.jetstream.PriorityPolicy;
 import io.penstock.protocol.jetstream.PullRequest;
 import java.util.List;
 import java.util.function.LongSupplier;
+import io.penstock.jetstream.consumer.context.LinkWindows;
 
 /**
  * The pull requests of one consumer, served in turn: one that got a message and wants more goes to the end. Owned by the
@@ -22,7 +23,7 @@ import java.util.function.LongSupplier;
  */
 final class PullQueue {
     /** Heap of a request beside its reply subject. */
-    private static final int WAITER_BYTES = 144;
+    private static final int WAITER_BYTES = 200;
 
     private final ConsumerContext context;
     private final ProgressWriter progress;
@@ -34,6 +35,10 @@ final class PullQueue {
     private final CancelledPulls cancelled = new CancelledPulls();
     private final Pin pin;
     private final Outlet outlet;
+    private final LinkPace links;
+
+    /** Whether a request has had to wait for its link since the last look at them. */
+    private boolean heldBack;
 
     /** Whether the request that {@link #next} answered has just been pinned. */
     private boolean newlyPinned;
@@ -56,6 +61,7 @@ final class PullQueue {
         this.account = context.account();
         this.loop = context.loop();
         this.outlet = outlet;
+        this.links = new LinkPace(context, outlet, wake);
         this.pin = new Pin(context, progress, wake);
     }
 
@@ -66,7 +72,7 @@ final class PullQueue {
      *
      * @param resent whether its client takes it for a waiting request, whose refusal must therefore have counts
      */
-    void request(String names, String reply, long recipient, boolean resent, byte[] body) {
+    void request(String names, String reply, Puller puller, boolean resent, byte[] body) {
         PullRequest request;
         try {
             request = PullBody.parse(body);
@@ -99,7 +105,8 @@ final class PullQueue {
         lastActive = now;
         // A negative duration has run out already.
         long expires = request.expires() == 0 ? 0 : Math.max(1, now + Math.min(request.expires(), GoTime.LONGEST_WAIT));
-        PullWaiter waiter = new PullWaiter(names, reply, recipient, request, priority(request), expires, now);
+        long linkKey = puller.link() == null ? 0 : LinkWindows.key(account, puller.link().id());
+        PullWaiter waiter = new PullWaiter(names, reply, puller, linkKey, request, priority(request), expires, now);
         waiting.add(waiter);
         anyImpatient |= waiter.noWait();
         longestReply = Math.max(
@@ -208,6 +215,27 @@ final class PullQueue {
         return waiting.isEmpty();
     }
 
+    /** Whether a request waits whose link has room. */
+    boolean canTake() {
+        heldBack = false;
+        return !waiting.isEmpty()
+                && (!waitsForLink(waiting.first()) || waiting.stream().anyMatch(waiter -> !waitsForLink(waiter)));
+    }
+
+    private boolean waitsForLink(PullWaiter waiter) {
+        if (!links.holdsBack(waiter)) {
+            return false;
+        }
+        heldBack = true;
+        schedule(loop.steady() + LinkWindows.RETRY_NANOS);
+        return true;
+    }
+
+    /** Whether a request would have got the message if its link had room. */
+    boolean isHoldingBack() {
+        return heldBack;
+    }
+
     int size() {
         return waiting.size();
     }
@@ -232,6 +260,13 @@ final class PullQueue {
                 waiting.removeFirst();
                 status(first.reply(), "423 Nats-Wrong-Pin-Id", left(first));
             } else if (policy != null && standsBy(policy, first, pending)) {
+                waiting.passOver();
+                passed++;
+            } else if (waitsForLink(first)) {
+                if (policy == PriorityPolicy.PRIORITIZED) {
+                    // A moment's wait must not hand the message to a lower priority.
+                    return null;
+                }
                 waiting.passOver();
                 passed++;
             } else if (!first.fits(size)) {
@@ -263,6 +298,7 @@ final class PullQueue {
     void sent(PullWaiter waiter, long size, long now) {
         waiting.removeFirst();
         waiter.sent(size, now);
+        links.sent(waiter, size);
         if (!waiter.done()) {
             waiting.add(waiter);
         } else if (waiter.bytesRemain()) {
@@ -326,6 +362,9 @@ final class PullQueue {
         timerAt = Long.MAX_VALUE;
         long now = loop.steady();
         dropDead(now);
+        if (heldBack) {
+            wake.run();
+        }
         long next = Long.MAX_VALUE;
         for (PullWaiter waiter : waiting) {
             if (waiter.heartbeatDue(now)) {

@@ -2,6 +2,7 @@ package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.PullRequest;
+import io.penstock.broker.internal.WorkerLink;
 
 /** A pull request that waits for messages. Owned by the loop. */
 final class PullWaiter {
@@ -10,7 +11,8 @@ final class PullWaiter {
 
     private final String names;
     private final String reply;
-    private final long recipient;
+    private final Puller puller;
+    private final long linkKey;
     private final long expires;
     private final boolean noWait;
     private final long heartbeat;
@@ -31,10 +33,11 @@ final class PullWaiter {
      * @param expires by the steady clock, 0 for never
      * @param priority the lower, the sooner it is served
      */
-    PullWaiter(String names, String reply, long recipient, PullRequest request, int priority, long expires, long now) {
+    PullWaiter(String names, String reply, Puller puller, long linkKey, PullRequest request, int priority, long expires, long now) {
         this.names = names;
         this.reply = reply;
-        this.recipient = recipient;
+        this.puller = puller;
+        this.linkKey = linkKey;
         this.left = request.batch();
         this.bytesLeft = request.maxBytes();
         this.limitsBytes = request.maxBytes() > 0;
@@ -51,7 +54,20 @@ final class PullWaiter {
     }
 
     long recipient() {
-        return recipient;
+        return puller.recipient();
+    }
+
+    Puller puller() {
+        return puller;
+    }
+
+    WorkerLink link() {
+        return puller.link();
+    }
+
+    /** The key of its link's window. */
+    long linkKey() {
+        return linkKey;
     }
 
     /** The stream and the consumer as the request named them, as tokens of a subject. */

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.broker.internal.PullBody;
-import io.penstock.broker.internal.Recipient;
 import io.penstock.broker.internal.Resent;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.header.Headers;
@@ -22,11 +21,7 @@ public final class WithdrawnPull {
     public void resend() {
         long now = account.loopContext().loop().steady();
         byte[] body = PullBody.write(waiter.remainder(now));
-        byte[] headers = waiter.recipient() == Recipient.ANY
-                ? Resent.HANDED_OVER.headers()
-                : Headers.append(
-                        Resent.HANDED_OVER.headers(),
-                        Recipient.HEADER + ": " + Recipient.text(waiter.recipient()) + "\r\n");
+        byte[] headers = Headers.append(Resent.HANDED_OVER.headers(), waiter.puller().lines());
         if (!account.request(subject, waiter.reply(), headers, body)) {
             refuse();
         }

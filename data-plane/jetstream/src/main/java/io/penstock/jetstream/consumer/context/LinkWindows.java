@@ -1,0 +1,124 @@
+package io.penstock.jetstream.consumer.context;
+
+import io.penstock.broker.internal.WorkerLink;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.protocol.binary.Fnv;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * What the pull consumers of a group have sent to each {@link WorkerLink} beyond its last answered probe. The consumers share
+ * a link's window, so that it holds however many a worker reads. Owned by the loop.
+ */
+public final class LinkWindows {
+    /** A probe that has no answer after so long is sent again. */
+    public static final long RETRY_NANOS = 1_000_000_000L;
+
+    private static final long IDLE_NANOS = 10_000_000_000L;
+    private static final int PROBES_IN_A_WINDOW = 4;
+    private static final int WINDOW_BYTES = 256;
+
+    /** The counts are bytes since it was opened. */
+    private static final class Window {
+        private final AccountContext account;
+        private final Set<Runnable> waiting = new LinkedHashSet<>(0);
+        private long sent;
+        private long probed;
+        private long read;
+        private long probedAt;
+        private boolean used = true;
+
+        Window(AccountContext account) {
+            this.account = account;
+        }
+    }
+
+    private final GroupLoop loop;
+    private final Long2ObjectHashMap<Window> windows = new Long2ObjectHashMap<>();
+
+    LinkWindows(GroupLoop loop) {
+        this.loop = loop;
+    }
+
+    /** Names a link in the other methods. No account can name another's. */
+    public static long key(AccountContext account, long linkId) {
+        return Fnv.hash(linkId, account.name());
+    }
+
+    /** Whether a consumer has to wait; if so, {@code wake} runs at the next answer. */
+    public boolean isFull(long key, int size, Runnable wake) {
+        Window window = windows.get(key);
+        if (window == null || window.sent - window.read < size) {
+            return false;
+        }
+        window.used = true;
+        window.waiting.add(wake);
+        return true;
+    }
+
+    /** Counts a delivery. Returns the mark of the probe that is to follow it, or 0. */
+    public long sent(AccountContext account, long key, int size, long bytes) {
+        Window window = windows.get(key);
+        if (window == null) {
+            if (account.memoryRefusal(WINDOW_BYTES) != null) {
+                return 0;
+            }
+            window = open(account, key);
+        }
+        window.used = true;
+        window.sent += bytes;
+        return window.sent - window.probed < size / PROBES_IN_A_WINDOW ? 0 : probe(window);
+    }
+
+    /** Returns the mark with which the probe of a full window is to be repeated, or 0. */
+    public long overdue(long key) {
+        Window window = windows.get(key);
+        return loop.steady() - window.probedAt < RETRY_NANOS ? 0 : probe(window);
+    }
+
+    private long probe(Window window) {
+        window.probed = window.sent;
+        window.probedAt = loop.steady();
+        return window.sent;
+    }
+
+    public void answered(long key, long mark) {
+        Window window = windows.get(key);
+        if (window != null && mark <= window.sent) {
+            window.read = Math.max(window.read, mark);
+            List<Runnable> woken = List.copyOf(window.waiting);
+            window.waiting.clear();
+            woken.forEach(Runnable::run);
+        }
+    }
+
+    private Window open(AccountContext account, long key) {
+        if (windows.isEmpty()) {
+            loop.schedule(IDLE_NANOS, this::closeIdle);
+        }
+        Window window = new Window(account);
+        windows.put(key, window);
+        account.shared().memory().charge(WINDOW_BYTES);
+        return window;
+    }
+
+    private void closeIdle() {
+        List<Long> idle = new ArrayList<>();
+        windows.forEach((key, window) -> {
+            if (!window.used) {
+                idle.add(key);
+            }
+            window.used = false;
+        });
+        for (long key : idle) {
+            windows.remove(key).account.shared().memory().charge(-WINDOW_BYTES);
+        }
+        if (!windows.isEmpty()) {
+            loop.schedule(IDLE_NANOS, this::closeIdle);
+        }
+    }
+}
