@@ -334,7 +334,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           { what: 'Not yet delivered', figure: count(impact.num_pending), more: stream.retention === 'interest' ? 'removed unless another consumer wants them' : `stay in ${stream.name}` },
           ...(impact.removal ? [{ what: 'Stored messages removed', ...removalFigures(impact.removal) }] : []),
         ]}
-        consequence="Its place in the stream is forgotten. A new consumer of the same name starts where its settings say."
+        consequence={`Its place in the stream is forgotten. A new consumer of the same name starts where its settings say.${consumer.dead_letter_subject ? ' Unfinished redriven messages become dead letters again.' : ''}`}
         onConfirm={async () => {
           await api.DELETE('/v1/accounts/{account}/streams/{stream}/consumers/{consumer}', {
             params: { path: { account, stream: stream.name, consumer: consumer.name }, header: { 'If-Match': consumer.etag } },

@@ -101,11 +101,7 @@ final class ClientPulls implements InboxPulls.Streams {
             consumers.add(message.route().substring(PULL.length));
             follow(message, read(message));
             markLink(message);
-        } else if (!AuthorityRules.isAck(subject)) {
-            if (AuthorityRules.isPull(message)) {
-                markLink(message);
-            }
-        } else if (!inboxes.isEmpty() && AuthorityRules.isPull(message)) {
+        } else if (!inboxes.isEmpty() && AuthorityRules.isAck(subject) && AuthorityRules.isPull(message)) {
             follow(message, null);
         }
     }

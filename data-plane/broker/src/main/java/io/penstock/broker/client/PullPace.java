@@ -30,7 +30,9 @@ final class PullPace {
 
     PullPace(ClientConnection connection) {
         this.connection = connection;
-        this.link = WorkerLink.of(ThreadLocalRandom.current().nextLong(), connection.context.options().maxPending())
+        this.link = WorkerLink.of(
+                        ThreadLocalRandom.current().nextLong(),
+                        connection.context.options().maxPending())
                 .text();
         this.plainHeaders = HeaderBlock.with(NOTHING, WorkerLink.HEADER, link);
     }

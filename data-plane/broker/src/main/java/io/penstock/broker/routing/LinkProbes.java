@@ -30,7 +30,10 @@ final class LinkProbes {
     /** Removes the link from a pull that has crossed an import or a leaf link. An answer to a probe might not find its way back. */
     static void confine(Envelope message) {
         boolean foreign = message.isForwarded() || message.source() instanceof Origin.Leaf;
-        if (foreign && message.headersLength() > 0 && !message.replySlice().isEmpty() && AuthorityRules.isPull(message)) {
+        if (foreign
+                && message.headersLength() > 0
+                && !message.replySlice().isEmpty()
+                && AuthorityRules.isPull(message)) {
             message.content().setHeaders(HeaderBlock.with(message.headers(), WorkerLink.HEADER, null));
         }
     }

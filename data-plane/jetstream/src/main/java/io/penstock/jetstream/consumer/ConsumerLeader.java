@@ -16,10 +16,12 @@ import io.penstock.jetstream.consumer.deadletter.DeadLetterWork;
 import io.penstock.jetstream.consumer.deadletter.ReceiverNotes;
 import io.penstock.jetstream.consumer.delivery.Delivery;
 import io.penstock.jetstream.consumer.delivery.Pin;
+import io.penstock.jetstream.consumer.delivery.Puller;
 import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.Subjects;
@@ -30,8 +32,6 @@ import io.penstock.protocol.jetstream.PriorityGroupState;
 import io.penstock.protocol.jetstream.ReplayPolicy;
 import java.util.List;
 import java.util.function.Consumer;
-import io.penstock.jetstream.state.consumer.RedrivenMessage;
-import io.penstock.jetstream.consumer.delivery.Puller;
 
 /**
  * One active consumer on the leader. It joins the copy of its state that runs ahead of the log, the delivery of messages

@@ -79,8 +79,8 @@ final class GivenUpSweep {
         if (!machine.consumerTable().anyGivenUp() && !active.anyGivenUp()) {
             return;
         }
-        boolean rests = context.loop().steady() < restUntil
-                && machine.store().state().messages() > messagesAtRest / 2;
+        boolean rests =
+                context.loop().steady() < restUntil && machine.store().state().messages() > messagesAtRest / 2;
         if (rests || machine.failure() != null || !context.group().supports(ClusterFeature.SAFE_DEFAULTS)) {
             removed();
             return;
@@ -145,7 +145,10 @@ final class GivenUpSweep {
         }
 
         private long sliceEnd(ConsumerState consumer) {
-            return consumer.givenUpFrom(from).skip(MESSAGES_PER_SLICE).findFirst().orElse(Long.MAX_VALUE);
+            return consumer.givenUpFrom(from)
+                    .skip(MESSAGES_PER_SLICE)
+                    .findFirst()
+                    .orElse(Long.MAX_VALUE);
         }
 
         private boolean isStored(long sequence) {

@@ -8,6 +8,8 @@ import io.penstock.jetstream.consumer.ack.AckSubject;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
+import io.penstock.jetstream.consumer.context.Handovers;
+import io.penstock.jetstream.consumer.delivery.Puller;
 import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
@@ -31,8 +33,6 @@ import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import io.penstock.jetstream.consumer.context.Handovers;
-import io.penstock.jetstream.consumer.delivery.Puller;
 
 /**
  * The consumers of one stream on its leader. A consumer has a {@link ConsumerLeader} only while it is active: from a pull

@@ -207,7 +207,8 @@ final class Retention {
             return;
         }
         searches.finishFor(sequence);
-        Predicate<ConsumerState> needs = consumer -> (consumer.needs(sequence) || looksBackFor(consumer, sequence)) && retains(consumer);
+        Predicate<ConsumerState> needs =
+                consumer -> (consumer.needs(sequence) || looksBackFor(consumer, sequence)) && retains(consumer);
         if (consumers.byFilter().anyUnfiltered(needs)) {
             return;
         }

@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.consumer.CutConsumers;
 import io.penstock.jetstream.state.consumer.DeadLetterOps;
+import io.penstock.jetstream.state.consumer.EarlierJobs;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.consumer.StartSearches;
@@ -21,7 +22,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import io.penstock.jetstream.state.consumer.EarlierJobs;
 
 /** Applies the records that create, change and remove the consumers of one stream, and those with their progress. */
 final class StreamConsumers {
@@ -128,7 +128,8 @@ final class StreamConsumers {
 
     private void configure(ConsumerState before, ConsumerConfig next) {
         ConsumerState consumer = table.configure(before, ConsumerRules.withRequiredLevel(next));
-        boolean refiltered = !before.filter().patterns().equals(consumer.filter().patterns());
+        boolean refiltered =
+                !before.filter().patterns().equals(consumer.filter().patterns());
         if (refiltered && takesEarlierJobs(consumer)) {
             EarlierJobs earlier = EarlierJobs.after(before.filter(), consumer.filter(), before.earlierJobs());
             consumer = table.edit(consumer, changed -> changed.earlierJobs(earlier));

@@ -100,7 +100,8 @@ final class ConsumerDeletion {
     }
 
     private void propose(ConsumerLeader consumer) {
-        // The log ignores progress behind the deletion, and a work queue would keep the jobs that are dead letters by now.
+        // The log ignores progress behind the deletion, and a work queue would keep the jobs that are dead letters by
+        // now.
         consumer.logProgress();
         byte[] body = new ByteWriter(32).text(name).toBytes();
         DeferredCleanup.propose(

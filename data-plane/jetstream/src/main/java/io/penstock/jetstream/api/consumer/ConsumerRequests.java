@@ -14,6 +14,7 @@ import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.consumer.delivery.Puller;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -32,7 +33,6 @@ import io.penstock.protocol.jetstream.PullRequest;
 import io.penstock.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
-import io.penstock.jetstream.consumer.delivery.Puller;
 
 /** Requests that look at consumers, and requests for messages. */
 public final class ConsumerRequests {

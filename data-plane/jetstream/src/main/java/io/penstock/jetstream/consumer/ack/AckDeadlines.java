@@ -3,6 +3,8 @@ package io.penstock.jetstream.consumer.ack;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.PendingSet;
 import java.util.function.LongConsumer;
 import org.agrona.collections.LongArrayList;
 
@@ -16,6 +18,9 @@ public final class AckDeadlines {
 
     /** How soon to look again while it is not sure that this node leads. */
     private static final long UNSURE_PAUSE = 20_000_000L;
+
+    /** Bounds the work for one late ack. */
+    private static final int MOST_OVERRUNS = 64;
 
     private static final int SCANNED_PER_SLICE = 16_384;
     private static final int OVERDUE_PER_SLICE = 1_024;
@@ -66,6 +71,16 @@ public final class AckDeadlines {
         } else if (running && at < timerAt) {
             schedule(at, Math.max(GRAIN, at - context.loop().steady()));
         }
+    }
+
+    /** The waits that ran out between the delivery that an ack answers and the latest one. */
+    static long overrun(ConsumerState consumer, PendingSet.Entry entry, long answered) {
+        long nanos = 0;
+        int missed = Math.clamp(entry.deliveries() - Math.max(1, answered), 0, MOST_OVERRUNS);
+        for (int delivery = entry.deliveries() - missed; delivery < entry.deliveries(); delivery++) {
+            nanos += Math.min(consumer.ackWait(delivery), Long.MAX_VALUE / (2 * MOST_OVERRUNS));
+        }
+        return nanos;
     }
 
     private void schedule(long at, long delay) {

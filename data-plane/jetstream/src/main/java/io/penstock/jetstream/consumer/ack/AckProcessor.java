@@ -7,22 +7,19 @@ import io.penstock.jetstream.consumer.ack.Deferrals.State;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.DeadLetter;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.storage.MessageView;
 import java.util.function.Supplier;
-import io.penstock.jetstream.state.consumer.ConsumerRules;
 
 /**
  * What becomes of one consumer's messages after their delivery: acknowledgements, timeouts, and removal from the stream.
  * Owned by the loop.
  */
 public final class AckProcessor {
-    /** Bounds the work for one late ack. */
-    private static final int MOST_OVERRUNS = 64;
-
     private static final String DELETED = "Unacknowledged message was deleted";
 
     /** What an advisory counts for in an {@link Allowance}. */
@@ -179,7 +176,7 @@ public final class AckProcessor {
     private void ack(PendingSet.Entry entry, long sequence, long delivery, long now) {
         if (entry != null) {
             long taken = Math.max(0, now - deliveredAt(entry));
-            counts().took(taken + overrun(entry, delivery));
+            counts().took(taken + AckDeadlines.overrun(progress.live(), entry, delivery));
             AckSampler.report(context, progress.live(), entry, taken);
         }
         if (isCumulative(sequence)) {
@@ -188,16 +185,6 @@ public final class AckProcessor {
             counts().acked(1);
             finished(sequence);
         }
-    }
-
-    /** The waits that ran out between the delivery that an ack answers and the latest one. */
-    private long overrun(PendingSet.Entry entry, long answered) {
-        long nanos = 0;
-        int missed = Math.clamp(entry.deliveries() - Math.max(1, answered), 0, MOST_OVERRUNS);
-        for (int delivery = entry.deliveries() - missed; delivery < entry.deliveries(); delivery++) {
-            nanos += Math.min(progress.live().ackWait(delivery), Long.MAX_VALUE / (2 * MOST_OVERRUNS));
-        }
-        return nanos;
     }
 
     /** Redriven messages have no place in the stream's order, so ack policy all covers them in the order of first delivery. */

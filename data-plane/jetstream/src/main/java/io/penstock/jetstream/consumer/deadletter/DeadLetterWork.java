@@ -2,18 +2,18 @@ package io.penstock.jetstream.consumer.deadletter;
 
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.Redrive;
 import io.penstock.jetstream.state.consumer.Selection;
 import io.penstock.protocol.jetstream.ConsumerStatus;
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.Locale;
-import io.penstock.jetstream.state.consumer.ConsumerFeatures;
-import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.protocol.jetstream.RetentionPolicy;
 
 /** The dead letters and the redrive of one active consumer. Owned by the loop. */
 public final class DeadLetterWork {

@@ -79,7 +79,8 @@ public final class Delivery {
         this.egress = new EgressPace(context.account());
         this.outlet = new Outlet(context.account(), progress, wake);
         this.moved = new MovedJobs(context, progress, acks);
-        this.lookBack = live().earlierJobs() == null ? null : new LookBack(context.store(), progress, acks, undelivered);
+        this.lookBack =
+                live().earlierJobs() == null ? null : new LookBack(context.store(), progress, acks, undelivered);
     }
 
     public void start() {
@@ -499,9 +500,7 @@ public final class Delivery {
 
     /** What could be handed out now, new messages and redeliveries; {@link Long#MAX_VALUE} while that is not known. */
     private long available() {
-        return count(Allowance.ofRequest())
-                ? numPending() + live().pending().queued()
-                : Long.MAX_VALUE;
+        return count(Allowance.ofRequest()) ? numPending() + live().pending().queued() : Long.MAX_VALUE;
     }
 
     public void withdrawPulls(List<WithdrawnPull> into) {

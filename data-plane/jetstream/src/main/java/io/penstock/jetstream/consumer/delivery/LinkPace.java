@@ -31,7 +31,8 @@ record LinkPace(ConsumerContext context, Outlet outlet, Runnable wake) {
 
     private void probe(PullWaiter waiter, long mark) {
         if (mark > 0) {
-            String answer = WorkerLink.ANSWER_PREFIX + waiter.names() + TOKEN + Long.toHexString(waiter.link().id()) + "-" + mark;
+            String answer = WorkerLink.ANSWER_PREFIX + waiter.names() + TOKEN
+                    + Long.toHexString(waiter.link().id()) + "-" + mark;
             outlet.status(Authority.REPLY, waiter.reply(), answer, WorkerLink.probe());
         }
     }

@@ -6,6 +6,7 @@ import io.penstock.broker.internal.PullBody;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.LinkWindows;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -15,7 +16,6 @@ import io.penstock.protocol.jetstream.PriorityPolicy;
 import io.penstock.protocol.jetstream.PullRequest;
 import java.util.List;
 import java.util.function.LongSupplier;
-import io.penstock.jetstream.consumer.context.LinkWindows;
 
 /**
  * The pull requests of one consumer, served in turn: one that got a message and wants more goes to the end. Owned by the
@@ -105,7 +105,9 @@ final class PullQueue {
         lastActive = now;
         // A negative duration has run out already.
         long expires = request.expires() == 0 ? 0 : Math.max(1, now + Math.min(request.expires(), GoTime.LONGEST_WAIT));
-        long linkKey = puller.link() == null ? 0 : LinkWindows.key(account, puller.link().id());
+        long linkKey = puller.link() == null
+                ? 0
+                : LinkWindows.key(account, puller.link().id());
         PullWaiter waiter = new PullWaiter(names, reply, puller, linkKey, request, priority(request), expires, now);
         waiting.add(waiter);
         anyImpatient |= waiter.noWait();

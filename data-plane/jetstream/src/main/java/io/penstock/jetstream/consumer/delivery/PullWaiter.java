@@ -1,8 +1,8 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.WorkerLink;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.PullRequest;
-import io.penstock.broker.internal.WorkerLink;
 
 /** A pull request that waits for messages. Owned by the loop. */
 final class PullWaiter {
@@ -33,7 +33,15 @@ final class PullWaiter {
      * @param expires by the steady clock, 0 for never
      * @param priority the lower, the sooner it is served
      */
-    PullWaiter(String names, String reply, Puller puller, long linkKey, PullRequest request, int priority, long expires, long now) {
+    PullWaiter(
+            String names,
+            String reply,
+            Puller puller,
+            long linkKey,
+            PullRequest request,
+            int priority,
+            long expires,
+            long now) {
         this.names = names;
         this.reply = reply;
         this.puller = puller;

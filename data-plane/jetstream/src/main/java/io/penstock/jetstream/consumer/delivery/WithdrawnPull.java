@@ -21,7 +21,8 @@ public final class WithdrawnPull {
     public void resend() {
         long now = account.loopContext().loop().steady();
         byte[] body = PullBody.write(waiter.remainder(now));
-        byte[] headers = Headers.append(Resent.HANDED_OVER.headers(), waiter.puller().lines());
+        byte[] headers =
+                Headers.append(Resent.HANDED_OVER.headers(), waiter.puller().lines());
         if (!account.request(subject, waiter.reply(), headers, body)) {
             refuse();
         }

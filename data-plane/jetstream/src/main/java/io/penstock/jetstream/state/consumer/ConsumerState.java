@@ -11,10 +11,10 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
-import io.penstock.storage.StreamStore;
 import java.util.stream.LongStream;
 
 /**

@@ -24,7 +24,8 @@ public record EarlierJobs(SubjectFilter reached, long next) {
             boolean adds = !before.isAll() && !Set.copyOf(before.patterns()).containsAll(now.patterns());
             return adds ? new EarlierJobs(before, 1) : null;
         }
-        List<String> still = unfinished.patterns().stream().filter(before::matches).toList();
+        List<String> still =
+                unfinished.patterns().stream().filter(before::matches).toList();
         return new EarlierJobs(filterOf(still), 1);
     }
 

@@ -1,0 +1,81 @@
+package io.penstock.jetstream.consumer;
+
+import static io.penstock.jetstream.TestingWorker.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.broker.internal.WorkerLink;
+import io.penstock.jetstream.TestingSimNode;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The leader's end of a worker's link; the test stands for the worker's node. */
+class LinkPaceTest {
+    /** Four messages fill it. */
+    private static final int WINDOW = 40_000;
+
+    private final TestingSimNode node = new TestingSimNode().start();
+
+    @BeforeEach
+    void fill() {
+        node.create("S", "'subjects':['s']");
+        node.createConsumer("S", "a", "\"ack_policy\":\"explicit\"");
+        node.createConsumer("S", "b", "\"ack_policy\":\"none\"");
+        for (int i = 0; i < 20; i++) {
+            node.publish("s", "x".repeat(10_000));
+        }
+    }
+
+    private Inbox pull(String consumer, long link, String body) {
+        Inbox inbox = node.inbox();
+        String named = new WorkerLink(link, WINDOW).text();
+        node.send("$JS.API.CONSUMER.MSG.NEXT.S." + consumer, inbox.subject, body, WorkerLink.HEADER, named);
+        node.loop.advance(SECOND / 50);
+        return inbox;
+    }
+
+    private static List<Message> deliveries(Inbox inbox) {
+        return inbox.messages.stream().filter(m -> m.status().isEmpty()).toList();
+    }
+
+    private void answerLastProbe(Inbox inbox) {
+        assertThat(inbox.messages.getLast().headers()).isEqualTo(WorkerLink.PROBE);
+        node.answer(inbox.messages.getLast(), null, "");
+    }
+
+    @Test
+    void aFullLinkWaitsWhileOtherWorkersGoOn() {
+        Inbox slow = pull("a", 1, "{\"batch\":10,\"no_wait\":true}");
+        assertThat(deliveries(slow)).hasSize(4);
+
+        assertThat(deliveries(pull("a", 2, "3"))).hasSize(3);
+
+        answerLastProbe(slow);
+        assertThat(deliveries(slow)).hasSize(8);
+    }
+
+    @Test
+    void theRequestsAndConsumersOfAConnectionShareItsWindow() {
+        Inbox first = pull("a", 1, "4");
+        Inbox second = pull("b", 1, "2");
+        assertThat(deliveries(second)).isEmpty();
+
+        answerLastProbe(first);
+
+        assertThat(deliveries(second)).hasSize(2);
+    }
+
+    @Test
+    void repeatsAProbeThatGetsNoAnswer() {
+        Inbox slow = pull("a", 1, "10");
+        slow.messages.clear();
+
+        node.loop.advance(25 * SECOND);
+
+        assertThat(deliveries(slow)).isEmpty();
+        answerLastProbe(slow);
+        assertThat(deliveries(slow)).hasSize(4);
+    }
+}
