@@ -85,7 +85,7 @@ var streamNotes = []kind.Attr{
 	{Name: "deny_purge", Doc: "The stream cannot be purged"},
 	{Name: "allow_rollup_hdrs", Doc: "A message may replace all earlier ones by the header `Nats-Rollup`"},
 	{Name: "allow_direct", Doc: "Messages can be read from any replica"},
-	{Name: "mirror_direct", Doc: "A mirror answers direct reads of its origin"},
+	{Name: "mirror_direct", Doc: "A mirror answers direct reads of its origin. One that is created with it follows the origin's deletions and purges"},
 	{Name: "allow_msg_ttl", Doc: "A message may carry its own life in the header `Nats-TTL`"},
 	{Name: "subject_delete_marker_ttl", Doc: "Life of the markers that expiry leaves; needs allow_msg_ttl"},
 	{Name: "allow_atomic", Doc: "Batches that are stored whole or not at all"},

@@ -77,7 +77,7 @@ export function StorageAndBehaviour({ form, editing }: Props) {
         <div>
           {check('allowDirect', 'Allow direct get', 'Clients read single messages without a consumer; this console does too.')}
           {check('allowRollup', 'Allow roll-up headers', 'A publisher may replace all earlier messages of a subject by one.')}
-          {values.mirror ? check('mirrorDirect', 'Answer direct gets of the origin', 'While the origin itself does not answer them.') : null}
+          {values.mirror ? check('mirrorDirect', 'Answer direct gets of the origin', 'While the origin itself does not answer them. A mirror created with this follows the origin’s deletions and purges.') : null}
           {check('allowSchedules', 'Allow schedules', 'The stream publishes messages at a time, at an interval or by a cron pattern. Allows roll-up headers too, and cannot be forbidden again.', editing?.allowSchedules ? 'Allowed, which cannot be taken back.' : undefined)}
           {check('allowCounter', 'Keep counters', 'A message adds the number in its Nats-Incr header to the total of its subject.', editing ? stays : undefined)}
           <More title="Acknowledgement, batches" open={values.noAck || values.allowAtomic || values.allowBatched}>

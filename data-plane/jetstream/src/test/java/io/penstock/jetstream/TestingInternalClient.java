@@ -108,7 +108,7 @@ public final class TestingInternalClient implements InternalClient {
         return () -> changing(() -> subs.remove(sub));
     }
 
-    private void changing(Runnable change) {
+    private synchronized void changing(Runnable change) {
         List<Boolean> before = watches.stream().map(w -> hasInterest(w.subject)).toList();
         List<Watch> watched = List.copyOf(watches);
         change.run();
@@ -165,7 +165,11 @@ public final class TestingInternalClient implements InternalClient {
         Watch watch = new Watch(subject, watcher);
         watches.add(watch);
         watcher.onInterest(hasInterest(subject));
-        return () -> watches.remove(watch);
+        return () -> unwatch(watch);
+    }
+
+    private synchronized void unwatch(Watch watch) {
+        watches.remove(watch);
     }
 
     @Override

@@ -22,7 +22,8 @@ public final class TestingServer implements AutoCloseable {
 
     public final JetStream jetStream;
     public AccountListener accounts;
-    public final InternalClient client = locked(new TestingInternalClient("A"));
+    public final TestingInternalClient unlocked = new TestingInternalClient("A");
+    public final InternalClient client = locked(unlocked);
     private final InternalClient system = locked(new TestingInternalClient("$SYS"));
     private int inboxes;
 

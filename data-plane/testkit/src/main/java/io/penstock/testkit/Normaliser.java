@@ -66,6 +66,8 @@ public final class Normaliser {
         if (node instanceof ObjectNode object) {
             Map<String, JsonNode> fields = new TreeMap<>();
             object.properties().forEach(field -> fields.put(field.getKey(), sorted(field.getValue(), field.getKey())));
+            // Only Penstock notes that a mirror was created with mirror_direct.
+            fields.remove("_nats.mirror.follows");
             ObjectNode ordered = JSON.createObjectNode();
             fields.forEach(ordered::set);
             return ordered;

@@ -39,7 +39,7 @@ public final class PromotionCheck {
 
     /** After a pause of this node, queued work and due timers can run before the control loop puts the stream in doubt. */
     public boolean isPending() {
-        // Only a stream that has had a standby records its deletions.
+        // Only a stream that has had a standby or mirror records its deletions.
         if (waiting == null && !closed && machine.features().deletions().exists()) {
             GroupLoop loop = account.loopContext().loop();
             boolean paused = clock.isPaused(loop.steady());

@@ -105,8 +105,11 @@ final class Archive {
             if (mqtt) {
                 mqttSessions(reader.next(limits.maxRestoredSessionBytes()), into);
             }
+            // The control plane says in its request whether a copy is to be quiet.
+            boolean quiet = FeatureEntry.isRenamed(state, config.name())
+                    && !config.metadata().containsKey(RestoredStream.RESTORED_FROM);
             for (int i = 0; i < consumers; i++) {
-                consumer(reader.nextConsumer(), into, rules, limit);
+                consumer(reader.nextConsumer(), into, quiet ? rules.compose(QuietCopy::of) : rules, limit);
                 checkSize(into);
             }
             long stated = lastSequence;

@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.stream.schema.BundleChecker;
 import io.penstock.protocol.binary.ByteReader;
@@ -39,7 +40,10 @@ final class FeatureEntry {
      * @param name the name under which the stream will be restored
      */
     static Stream<ArchiveEntry> freeze(StreamMachine machine, String name, StreamStateInfo info, long now) {
-        Stream<ArchiveEntry> state = Stream.of(freezeState(machine.features(), info))
+        List<String> sendsAs = machine.consumers().stream().anyMatch(consumer -> QuietCopy.sends(consumer.config()))
+                ? Failover.names(machine.config())
+                : List.of();
+        Stream<ArchiveEntry> state = Stream.of(freezeState(machine.features(), info, sendsAs))
                 .map(body -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, body.get()));
         if (!name.equals(MqttStreams.QUEUE) || !name.equals(machine.config().name())) {
             return state;
@@ -53,12 +57,16 @@ final class FeatureEntry {
                 }));
     }
 
-    /** Freezes the body of {@code state.json}. */
-    private static Supplier<byte[]> freezeState(FeatureState features, StreamStateInfo info) {
+    /**
+     * Freezes the body of {@code state.json}.
+     *
+     * @param names those of a stream whose consumers {@linkplain QuietCopy#sends send}; otherwise empty
+     */
+    private static Supplier<byte[]> freezeState(FeatureState features, StreamStateInfo info, List<String> names) {
         List<SourcePosition> positions = features.positions().all();
         long generation = features.schemas().generation();
         boolean unclaimed = features.has(StateKind.UNCLAIMED);
-        if (!unclaimed && positions.isEmpty() && features.schedules().isEmpty() && generation == 0) {
+        if (!unclaimed && positions.isEmpty() && features.schedules().isEmpty() && generation == 0 && names.isEmpty()) {
             return () -> JetStreamJson.write(info);
         }
         Consumer<ByteWriter> schedules = features.schedules().freeze();
@@ -71,6 +79,7 @@ final class FeatureEntry {
             ByteWriter times = new ByteWriter(1024);
             schedules.accept(times);
             own.put("schedules", Base64.getEncoder().encodeToString(times.toBytes()));
+            names.forEach(name -> own.withArrayProperty("names").add(name));
             if (unclaimed) {
                 own.put("unclaimed", true);
             }
@@ -96,6 +105,12 @@ final class FeatureEntry {
         }
     }
 
+    /** Whether the stream is known to have had other names only. */
+    static boolean isRenamed(JsonNode state, String name) {
+        JsonNode names = state.path(FIELD).path("names");
+        return !names.isEmpty() && names.valueStream().map(JsonNode::asText).noneMatch(name::equals);
+    }
+
     static boolean hasUnclaimed(JsonNode state) {
         return state.path(FIELD).path("unclaimed").asBoolean();
     }
@@ -111,7 +126,7 @@ final class FeatureEntry {
             if (identity.length() > MAX_IDENTITY_CHARS || !identity.chars().allMatch(c -> c > ' ' && c <= '~')) {
                 throw new ArchiveException(ArchiveEntry.STATE + ": a source has an invalid identity");
             }
-            into.position(new SourcePosition(
+            into.statedPosition(new SourcePosition(
                     source.path("key").asText(),
                     identity,
                     Archive.number(source, "sequence"),

@@ -6,6 +6,7 @@ import io.penstock.jetstream.mqtt.deadletter.DeadLetterLeader;
 import io.penstock.jetstream.mqtt.leader.MqttLeader;
 import io.penstock.jetstream.mqtt.retained.RetainedLeader;
 import io.penstock.jetstream.schedule.Scheduler;
+import io.penstock.jetstream.sourcing.RemovalFeeds;
 import io.penstock.jetstream.sourcing.SourceLinks;
 import io.penstock.jetstream.sourcing.TtlScan;
 import io.penstock.jetstream.state.source.StreamRole;
@@ -35,6 +36,7 @@ final class LeaderFeatures {
                     SourceLinks::new),
             new StreamFeature.Kind(Republisher.class, config -> config.republish() != null, Republisher::new),
             new StreamFeature.Kind(CutFeeds.class, _ -> true, CutFeeds::new),
+            new StreamFeature.Kind(RemovalFeeds.class, _ -> true, RemovalFeeds::new),
             new StreamFeature.Kind(TtlScan.class, StreamConfig::allowMsgTtl, TtlScan::new),
             new StreamFeature.Kind(Scheduler.class, StreamConfig::allowMsgSchedules, Scheduler::new));
 

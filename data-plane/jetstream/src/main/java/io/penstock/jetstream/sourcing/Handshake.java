@@ -95,14 +95,17 @@ final class Handshake {
         AtomicBoolean first = new AtomicBoolean(true);
         inboxes.add(stream.account().client().subscribe(inbox, message -> {
             if (first.getAndSet(false)) {
-                byte[] headers = Messages.headers(message);
+                byte[] answer = Messages.headers(message);
                 byte[] body = Messages.payload(message);
-                stream.group().loop().execute(() -> answered(own, headers, body));
+                stream.group().loop().execute(() -> answered(own, answer, body));
             }
         }));
         ConsumerRequest.Message request =
                 requests.create(start(), level, probing ? "" : last().identity(), deliverToken);
-        if (!stream.account().request(request.subject(), inbox, request.headers(), request.body())) {
+        byte[] headers = source.isMirror() && source.config().external() == null && last().time() > 0
+                ? RestoredQueue.withPosition(request.headers(), position(), last().time())
+                : request.headers();
+        if (!stream.account().request(request.subject(), inbox, headers, request.body())) {
             noResponders();
         }
     }
@@ -146,7 +149,7 @@ final class Handshake {
             noResponders();
         } else {
             try {
-                created(requests.read(headers, body));
+                created(requests.read(headers, body), RestoredQueue.continues(headers));
             } catch (JsException e) {
                 refused(e.error());
             }
@@ -170,7 +173,8 @@ final class Handshake {
         }
     }
 
-    private void created(ConsumerRequest.Created consumer) {
+    /** @param continues whether a queue says that it goes on behind the position, although its consumer begins earlier */
+    private void created(ConsumerRequest.Created consumer, boolean continues) {
         if (level >= ConsumerRequest.SOURCING_LEVEL && requests.ignoredSourcing(consumer)) {
             level = ConsumerRequest.SOURCING_LEVEL - 1;
             ask();
@@ -185,7 +189,7 @@ final class Handshake {
             discard(consumer);
         }
         if (probing) {
-            probed(consumer, last);
+            probed(consumer, last, continues);
         } else if (behind || (other && !consumer.identity().isEmpty() && last.sequence() > 0)) {
             probing = true;
             ask();
@@ -202,8 +206,8 @@ final class Handshake {
      * If the origin's first newer message lies behind the position, it continues the old one, as a restored backup does.
      * Otherwise a source begins anew, with the messages that are newer than its last. A mirror cannot, because it would use sequences twice.
      */
-    private void probed(ConsumerRequest.Created consumer, SourcePosition last) {
-        if (consumer.streamSequence() >= last.sequence()) {
+    private void probed(ConsumerRequest.Created consumer, SourcePosition last, boolean continues) {
+        if (consumer.streamSequence() >= last.sequence() || (continues && source.isMirror())) {
             reset(consumer.identity(), last.sequence(), last.time());
         } else if (source.isMirror()) {
             fail(new Stall(

@@ -45,6 +45,7 @@ public final class MirrorReads {
         Progress link = links == null ? null : links.peekMirror();
         return link != null
                 && mirror.machine().config().mirrorDirect()
+                && !MirrorRemovals.keepsRemoved(mirror.machine())
                 && (link.lag() <= MAX_LAG
                         || (links.feed() != null && links.feed().keepsUp()))
                 && (link.connected() || mirror.machine().store().state().lastSequence() > 0);

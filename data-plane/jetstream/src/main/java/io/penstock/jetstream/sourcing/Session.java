@@ -40,6 +40,7 @@ final class Session implements CopyHandler {
     private final long copiedUntil;
 
     private final CopiedBefore repeats;
+    private final EarlierCopies earlier;
     private final BufferBudget budget;
     private final Runnable wake;
     private final DeliveryReply delivery = new DeliveryReply();
@@ -76,11 +77,13 @@ final class Session implements CopyHandler {
             long position,
             long copiedUntil,
             CopiedBefore repeats,
+            EarlierCopies earlier,
             BufferBudget budget,
             Runnable wake) {
         this.requests = requests;
         this.copiedUntil = copiedUntil;
         this.repeats = repeats;
+        this.earlier = earlier;
         this.consumer = created;
         this.delivered = created.streamSequence();
         this.consumerSequence = created.consumerSequence();
@@ -112,8 +115,10 @@ final class Session implements CopyHandler {
         }
         heard = true;
         awaitsFlow = false;
-        boolean needed =
-                delivery.streamSequence > packed && delivery.time > copiedUntil && requests.asksFor(message.subject());
+        boolean needed = delivery.streamSequence > packed
+                && delivery.time > copiedUntil
+                && requests.asksFor(message.subject())
+                && !earlier.has(consumer.identity(), delivery.streamSequence, delivery.time, message.subject());
         if (delivery.consumerSequence != consumerSequence + 1
                 || message.subject().length() > MAX_SUBJECT_BYTES
                 || (needed && open == null && !budget.hasRoom())) {

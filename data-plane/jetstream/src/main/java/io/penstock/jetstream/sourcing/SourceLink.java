@@ -70,6 +70,11 @@ final class SourceLink {
     /** Null unless an external origin is silent. */
     private SilenceProbe probe;
 
+    private EarlierCopies earlier = EarlierCopies.NONE;
+
+    /** That of the last session; null before the first. */
+    private String originIdentity;
+
     private Stall originStall;
 
     /** Whether nobody listened on an external origin's API when the last request failed. */
@@ -285,7 +290,8 @@ final class SourceLink {
     }
 
     /** The stream's limits may have been raised, so a refused message is tried again at once. */
-    void reconfigured() {
+    void reconfigured(EarlierCopies copies) {
+        earlier = copies;
         if (writer.stall() != null) {
             pauseTicks = 0;
             writer.roomMade();
@@ -313,6 +319,15 @@ final class SourceLink {
     /** Whether it hears the origin. */
     boolean connected() {
         return session != null;
+    }
+
+    String originIdentity() {
+        return originIdentity;
+    }
+
+    /** Whether it hears the origin, and has stored all that it knows of. */
+    boolean isComplete() {
+        return connected() && lag() == 0;
     }
 
     /** As {@link #progress}, but it changes nothing and has only the origin's stall. */
@@ -345,7 +360,8 @@ final class SourceLink {
         public void connected(ConsumerRequest.Created consumer) {
             life.transitionTo(State.COPYING);
             long position = SourcedRecord.position(stream.machine(), source.key());
-            writer.identity(consumer.identity());
+            originIdentity = consumer.identity();
+            writer.identity(originIdentity);
             if (source.isMirror() && consumer.streamSequence() > position) {
                 writer.add(Chunk.gap(position, consumer.streamSequence()));
                 position = consumer.streamSequence();
@@ -354,7 +370,8 @@ final class SourceLink {
             SourcePosition last = stream.machine().features().positions().of(source.key());
             long copiedUntil = last.sequence() == 0 && last.time() > 0 ? last.time() : -1;
             CopiedBefore repeats = CopiedBefore.of(stream.machine(), source);
-            session = new Session(requests, consumer, position, copiedUntil, repeats, budget, () -> loop.execute(work));
+            session = new Session(
+                    requests, consumer, position, copiedUntil, repeats, earlier, budget, () -> loop.execute(work));
             if (silenceLimit == SILENT_TICKS || heardTicks > 0) {
                 originStall = null;
             }

@@ -37,6 +37,9 @@ public final class SourceLinks implements StreamFeature {
     /** The subjects that delete the consumers of the present configuration. */
     private Set<String> deletions = Set.of();
 
+    /** Null unless a link copies a mirror's origin in the account. */
+    private MirrorRemovals removals;
+
     private GroupLoop.Timer timer;
 
     /** Whether the links have yet to hear that messages were removed. */
@@ -61,6 +64,7 @@ public final class SourceLinks implements StreamFeature {
         links.values().forEach(SourceLink::close);
         links.clear();
         connecting.clear();
+        followRemovals();
         reads.stop();
         if (timer != null) {
             timer.cancel();
@@ -102,7 +106,10 @@ public final class SourceLinks implements StreamFeature {
             }
         }
         before.values().forEach(SourceLink::close);
-        links.values().forEach(SourceLink::reconfigured);
+        Map<String, EarlierCopies> earlier =
+                EarlierCopies.byOrigin(stream.machine().features().positions().all(), sources);
+        links.forEach((key, link) -> link.reconfigured(earlier.getOrDefault(Source.originOf(key), EarlierCopies.NONE)));
+        followRemovals();
         // New consumers come first, so that an interest stream keeps its messages for them.
         links.values().stream().filter(SourceLink::wantsToConnect).forEach(connecting::add);
         obsolete.removeAll(deletions);
@@ -117,6 +124,14 @@ public final class SourceLinks implements StreamFeature {
         } else if (timer == null) {
             timer = stream.group().loop().schedule(TICK_NANOS, this::tick);
         }
+    }
+
+    private void followRemovals() {
+        if (removals != null) {
+            removals.close();
+        }
+        SourceLink link = links.get(Source.MIRROR_KEY);
+        removals = link == null || link.source().config().external() != null ? null : new MirrorRemovals(stream, link);
     }
 
     @Override
@@ -134,6 +149,9 @@ public final class SourceLinks implements StreamFeature {
             }
         }
         connect();
+        if (removals != null) {
+            removals.tick();
+        }
         reads.update();
     }
 

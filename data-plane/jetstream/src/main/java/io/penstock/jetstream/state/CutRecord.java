@@ -316,7 +316,13 @@ public final class CutRecord {
         StreamConfig obeyed = stream.features().standby().takesCuts() ? promote(stream, before) : before;
         Set<String> sources = stream.sources().keySet();
         StreamState state = stream.store().state();
-        stream.features().positions().reconfigured(sources, sources, state.firstSequence());
+        stream.features()
+                .positions()
+                .reconfigured(
+                        sources,
+                        sources,
+                        state.firstSequence(),
+                        stream.messages().safeRules());
         long skipped = SkippedSequences.of(stream.config()).last();
         if (skipped > state.lastSequence()) {
             stream.store().skip(skipped, state.lastTimestampNanos());

@@ -5,6 +5,7 @@ import io.penstock.jetstream.state.archive.ArchiveRecord;
 import io.penstock.jetstream.state.consumer.ConsumerOrigin;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
+import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.jetstream.state.mqtt.MqttApplier;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
@@ -84,7 +85,7 @@ public final class RecordApplier {
             case MESSAGE_DELETE -> Status.found(stream.remove(in.varint(), null, in.bool()));
             case CONSUMER_PUT -> putConsumer(consumers, now, in);
             case CONSUMER_DELETE -> Status.found(consumers.remove(in.text()));
-            case CONSUMER_RESET -> reset(consumers, (int) in.varint(), in.varint());
+            case CONSUMER_RESET -> reset(consumers, in);
             case CONSUMER_PAUSE -> pause(consumers, in.text(), in.varint());
             case TICK, TICK_V2 -> expire(stream, now, type == RecordType.TICK, in.hasMore() ? (int) in.varint() : 0);
             case MESSAGES_LOST -> lose(stream, in);
@@ -119,6 +120,7 @@ public final class RecordApplier {
             }
             case STORED_TTLS -> MessageExpiry.noteStored(stream.messages(), in);
             case REPUBLISHED -> stream.messages().republished(in);
+            case SKIP -> stream.messages().skip(in.varint());
             case CLEANUP -> stream.cleanUp(now);
             case IMPORT -> StreamCopy.takeMessages(stream, in);
             case IMPORT_PART -> StreamCopy.takePart(stream, StatePart.decode(in));
@@ -318,8 +320,14 @@ public final class RecordApplier {
         return Status.DONE;
     }
 
-    private static ApplyResult reset(StreamConsumers consumers, int id, long sequence) {
-        long from = consumers.reset(id, sequence);
+    private static ApplyResult reset(StreamConsumers consumers, ByteReader in) {
+        int id = (int) in.varint();
+        long sequence = in.varint();
+        SequenceBitmap unfinished = new SequenceBitmap();
+        while (in.hasMore()) {
+            unfinished.add(in.varint());
+        }
+        long from = consumers.reset(id, sequence, unfinished);
         return from == 0 ? Status.ABSENT : new ApplyResult.Count(from);
     }
 

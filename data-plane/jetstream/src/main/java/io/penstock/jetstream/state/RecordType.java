@@ -35,7 +35,7 @@ public enum RecordType {
     CONSUMER_DELETE(8),
     /** What a consumer delivered and what came back. Body: see {@code ConsumerOps}. */
     CONSUMER_OPS(9),
-    /** Sets a consumer back. Body: consumer id, sequence or 0. */
+    /** Sets a consumer back. Body: consumer id, sequence or 0, earlier sequences to deliver first. */
     CONSUMER_RESET(10),
     /** Pauses or resumes a consumer. Body: name, time to resume or 0. */
     CONSUMER_PAUSE(11),
@@ -73,6 +73,8 @@ public enum RecordType {
     SOURCED(29),
     /** Sets the position of a mirror or source whose origin was replaced. Body: see {@link SourcedRecord}. */
     SOURCE_RESET(30),
+    /** Leaves out the sequences up to one that a restored queue's mirror has reached. Body: that sequence. */
+    SKIP(55),
     /** Fires schedules, or sets when they are due. Body: see {@link ScheduleRecord}. */
     SCHEDULED(31),
     /** Stores a message unless its producer sequence was stored before. Body: producer sequence, then as {@link #PUBLISH_V2}. */

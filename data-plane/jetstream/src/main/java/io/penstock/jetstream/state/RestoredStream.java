@@ -15,6 +15,7 @@ import io.penstock.storage.store.MemoryStreamStore;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * Gathers what a stream that comes from a backup is beside its messages: consumers, message ids, ends of life. Nothing of
@@ -31,7 +32,9 @@ public final class RestoredStream {
     private final Map<String, Long> scheduled = new HashMap<>();
 
     private final UnclaimedMessages.Builder unclaimed = new UnclaimedMessages.Builder();
+    private final Set<String> origins;
     private boolean mayLackConsumers;
+    private int earlier;
 
     /**
      * @param config as the stream will have it
@@ -42,6 +45,7 @@ public final class RestoredStream {
         scratch = new StreamMachine(
                 0, account, now, config.toBuilder().firstSeq(0).build(), nothing, nothing, false);
         this.now = now;
+        origins = Source.originsOf(scratch.sources().keySet());
         mayLackConsumers = config.metadata().containsKey(RESTORED_FROM);
     }
 
@@ -107,8 +111,21 @@ public final class RestoredStream {
         }
     }
 
-    /** Takes a position that the archive states, after its messages: the message that showed it may be gone. */
-    public void position(SourcePosition position) {
+    /**
+     * Takes a position that the archive states, after its messages: the message that showed it may be gone. That of an
+     * earlier filter stays while the stream copies from its origin.
+     */
+    public void statedPosition(SourcePosition position) {
+        if (Source.isKey(position.key())
+                && origins.contains(Source.originOf(position.key()))
+                && earlier++ < 2 * SourcePositions.MAX_SOURCES) {
+            scratch.features().positions().put(position);
+        } else {
+            position(position);
+        }
+    }
+
+    private void position(SourcePosition position) {
         String source = Objects.requireNonNullElse(SourcePositions.sourceThatLeft(position), position.key());
         if (scratch.sources().containsKey(source) || position.key().equals(SourcePositions.FORMER_ORIGIN)) {
             scratch.features().positions().put(position);

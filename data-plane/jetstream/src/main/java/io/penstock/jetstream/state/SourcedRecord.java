@@ -99,6 +99,9 @@ public final class SourcedRecord {
 
     static ApplyResult applyReset(StreamMachine stream, ByteReader in) {
         String key = in.text();
+        if (key.equals(SourcePositions.KEPT)) {
+            return noteKept(stream, in.text(), in.varint());
+        }
         if (!stream.sources().containsKey(key) || stream.features().standby().takesCuts()) {
             return ApplyResult.Status.ABSENT;
         }
@@ -114,6 +117,16 @@ public final class SourcedRecord {
             positions.leave(last);
         }
         stream.messages().touched();
+        return ApplyResult.Status.DONE;
+    }
+
+    private static ApplyResult noteKept(StreamMachine stream, String identity, long sequence) {
+        if (sequence > position(stream, SourcePositions.KEPT)) {
+            stream.features()
+                    .positions()
+                    .put(new SourcePosition(SourcePositions.KEPT, identity, sequence, 0, sequence));
+            stream.messages().touched();
+        }
         return ApplyResult.Status.DONE;
     }
 

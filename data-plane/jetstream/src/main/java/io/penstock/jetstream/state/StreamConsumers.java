@@ -13,6 +13,7 @@ import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.cut.StandbyState;
+import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
@@ -174,7 +175,7 @@ final class StreamConsumers {
     }
 
     /** Sets a consumer back; answers the first sequence it will deliver, or 0 when there is no such consumer. */
-    long reset(int id, long sequence) {
+    long reset(int id, long sequence, SequenceBitmap unfinished) {
         ConsumerState state = started(id);
         if (state == null) {
             return 0;
@@ -182,7 +183,12 @@ final class StreamConsumers {
         noteChanged(state);
         long from = Math.max(1, sequence == 0 ? state.ackFloorStream() + 1 : sequence);
         stream.touched();
-        stream.events().consumerReset(table.edit(state, consumer -> consumer.reset(from)));
+        stream.events().consumerReset(table.edit(state, consumer -> {
+            consumer.reset(unfinished.size() == 0 ? from : unfinished.after(0));
+            if (unfinished.size() > 0) {
+                consumer.startWith(unfinished, from - 1);
+            }
+        }));
         retention.interestChanged();
         return from;
     }

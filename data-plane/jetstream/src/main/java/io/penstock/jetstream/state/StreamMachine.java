@@ -124,9 +124,8 @@ public final class StreamMachine implements Checkpointed {
         if (StreamRole.of(before).isStandby() || (before.mirror() == null && next.mirror() != null)) {
             before = CutRecord.reconfigured(this, before);
         } else {
-            features()
-                    .positions()
-                    .reconfigured(sourced, sources().keySet(), store.state().firstSequence());
+            long first = store.state().firstSequence();
+            features().positions().reconfigured(sourced, sources().keySet(), first, messages.safeRules());
         }
         retention.reconfigured(before);
         messages.events().reconfigured();

@@ -266,7 +266,7 @@ final class StreamMessages {
             features.deletions().add(config, Removal.Cause.DELETED, from, end, filter);
             removals.removed(Removal.Cause.DELETED, from, end, filter);
         } else {
-            removals.removed(Removal.Cause.DISCARDED, from, to, filter);
+            removals.purged(from, Math.min(to, store.state().lastSequence()));
         }
     }
 
@@ -276,8 +276,16 @@ final class StreamMessages {
         features.schedules().clear();
         if (store.purge(SubjectFilter.ALL, 0, 0) > 0) {
             features.forgetUnclaimedIfGone();
-            removals.removed(Removal.Cause.DELETED, 1, Long.MAX_VALUE, SubjectFilter.ALL);
+            removals.removed(Removal.Cause.DELETED, 1, store.state().lastSequence(), SubjectFilter.ALL);
             events.purged();
+        }
+    }
+
+    /** Lets the next message follow this sequence, unless the stream has passed it. */
+    void skip(long sequence) {
+        if (sequence > store.state().lastSequence()) {
+            store.skip(sequence, store.lastTimestampNanos());
+            events.skipped(sequence);
         }
     }
 

@@ -7,7 +7,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.PublishRights;
 import io.penstock.jetstream.TestingServer;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Message;
@@ -93,6 +96,12 @@ class BackupTest {
 
     /** Takes a backup, and deletes the stream. */
     private byte[] backUp(String more) throws InterruptedException {
+        byte[] backup = snapshot(more);
+        api("STREAM.DELETE.S", "");
+        return backup;
+    }
+
+    private byte[] snapshot(String more) throws InterruptedException {
         BlockingQueue<Message> ended = advisories("SNAPSHOT_COMPLETE");
         api("STREAM.SNAPSHOT.S", "{'deliver_subject':'backup'" + more + "}");
         ByteArrayOutputStream backup = new ByteArrayOutputStream();
@@ -103,7 +112,6 @@ class BackupTest {
         }
         assertThat(chunk.status).isEqualTo("204");
         assertThat(TestingSimNode.json(next(ended)).has("error")).isFalse();
-        api("STREAM.DELETE.S", "");
         return backup.toByteArray();
     }
 
@@ -290,6 +298,118 @@ class BackupTest {
         assertNothingIsLeft();
         limit(bytes, 2);
         assertThat(restore(backup).at("/state/consumer_count").asInt()).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"S, false", "COPY, true"})
+    void consumersSendNothingUnderAnotherName(String name, boolean quiet) throws InterruptedException {
+        api("STREAM.CREATE.DEAD", "{'name':'DEAD'}");
+        createConsumer("push", ",'deliver_subject':'workers'");
+        createConsumer("pull", ",'metadata':{'penstock.dead_letter_subject':'DEAD'}");
+        byte[] backup = backUp("");
+        BlockingQueue<Message> jobs = new LinkedBlockingQueue<>();
+        server.client.subscribe("workers", m -> jobs.add(Message.of(m)));
+
+        String subject = api("STREAM.RESTORE." + name, "{'config':{},'state':{}}")
+                .get("deliver_subject")
+                .asText();
+        assertThat(send(subject, backup).get("error")).isNull();
+
+        assertThat(api("CONSUMER.INFO." + name + ".pull", "")
+                        .at("/config/metadata")
+                        .has("penstock.dead_letter_subject"))
+                .isNotEqualTo(quiet);
+        assertThat(api("CONSUMER.INFO." + name + ".push", "").path("paused").asBoolean())
+                .isEqualTo(quiet);
+        if (quiet) {
+            assertThat(jobs).isEmpty();
+            api("CONSUMER.PAUSE.COPY.push", "");
+        }
+        assertThat(next(jobs).subject()).isEqualTo("S");
+    }
+
+    /** The queue is copied first, and its mirror after two more jobs have passed. */
+    @ParameterizedTest
+    @CsvSource({"workqueue, false", "interest, false", "workqueue, true"})
+    void aMirrorThatIsAheadOfItsRestoredQueueGoesOnUnlessSequencesWereUsedAgain(String retention, boolean usedAgain)
+            throws Exception {
+        api("STREAM.DELETE.S", "");
+        server.unlocked.origin = new MessageOrigin(
+                ConnectionKind.JETSTREAM.text(),
+                0,
+                "A",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                "",
+                0,
+                0,
+                PublishRights.ALL,
+                PublishRights.ALL);
+        String queue = "'name':'S','retention':'" + retention + "'";
+        String mirror = "{'name':'M','mirror':{'name':'S'},'metadata':{'penstock.suspended':'%s'}}";
+        api("STREAM.CREATE.S", "{" + queue + "}");
+        api("STREAM.CREATE.M", mirror.formatted(false));
+        TestingServer.await(
+                () -> api("STREAM.INFO.S", "").at("/state/consumer_count").asInt() == 1);
+        publish(1);
+        awaitMirrored(1);
+        api("STREAM.UPDATE.M", mirror.formatted(true));
+        publish(1);
+        byte[] backup = snapshot("");
+        api("STREAM.UPDATE.M", mirror.formatted(false));
+        publish(1);
+        publish(1);
+        awaitMirrored(4);
+        api("STREAM.UPDATE.M", mirror.formatted(true));
+        api("STREAM.DELETE.S", "");
+        assertThat(send(beginRestore(queue), backup).get("error")).isNull();
+        if (usedAgain) {
+            publish(1);
+        }
+
+        api("STREAM.UPDATE.M", mirror.formatted(false));
+
+        if (usedAgain) {
+            TestingServer.await(() -> api("STREAM.STATUS.M", "")
+                    .at("/mirror/stall_reason")
+                    .asText()
+                    .equals("origin_recreated"));
+            assertThat(api("STREAM.MSG.GET.S", "{'seq':3}").has("message")).isTrue();
+        } else {
+            TestingServer.await(
+                    () -> api("STREAM.INFO.S", "").at("/state/messages").asInt() == 0);
+            publish(1);
+            awaitMirrored(5);
+        }
+    }
+
+    private void awaitMirrored(int messages) throws Exception {
+        TestingServer.await(() -> api("STREAM.INFO.M", "").at("/state/messages").asInt() == messages);
+    }
+
+    @Test
+    void aRestoredStreamRemembersWhatItsEarlierFiltersCopied() throws Exception {
+        api("STREAM.DELETE.S", "");
+        api("STREAM.CREATE.O", "{'name':'O'}");
+        ask("O", new byte[1]);
+        api("STREAM.CREATE.S", "{'name':'S','sources':[{'name':'O'}]}");
+        TestingServer.await(() -> api("STREAM.INFO.S", "").at("/state/messages").asInt() == 1);
+        String filtered = "'name':'S','sources':[{'name':'O','filter_subject':'O'}]";
+        api("STREAM.UPDATE.S", "{" + filtered + "}");
+
+        byte[] backup = backUp("");
+
+        send(beginRestore(filtered), backup);
+        ask("O", new byte[1]);
+
+        TestingServer.await(() -> api("STREAM.INFO.S", "").at("/sources/0/seq").asInt() == 2);
+        assertThat(api("STREAM.INFO.S", "").at("/state/messages").asInt()).isEqualTo(2);
     }
 
     @Test

@@ -340,7 +340,7 @@ class StandbyStateTest extends TestingFailover {
     }
 
     @Test
-    void theFirstCutKeepsWhatThePlainMirrorHadKept() {
+    void theFirstCutKeepsThePlainMirrorsHistoryButNoDeletedMessage() {
         west.stream("S", "'subjects':['s.>']");
         east.stream("M", "'mirror':{'name':'S'}");
         publish(west, 1, 5);
@@ -352,7 +352,7 @@ class StandbyStateTest extends TestingFailover {
         settle();
         west.ok("STREAM.MSG.DELETE.S", "{'seq':5,'no_erase':true}");
         promote();
-        assertThat(payloads(eastRegion, "M")).containsExactly("1", "2", "3", "4");
+        assertThat(payloads(eastRegion, "M")).containsExactly("1", "2", "3");
     }
 
     @Test

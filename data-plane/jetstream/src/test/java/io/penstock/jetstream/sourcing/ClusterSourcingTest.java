@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.ReadMarks;
+import io.penstock.jetstream.Stored;
 import io.penstock.jetstream.TestingMembers;
 import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.List;
@@ -62,6 +63,32 @@ class ClusterSourcingTest {
         cluster.nodes.run(2 * SECOND);
         assertThat(cluster.info("M").at("/state/messages").asInt()).isEqualTo(2);
         assertThat(answeredBy()).isEqualTo("O");
+    }
+
+    @Test
+    void aBackupDoesNotAnswerWithWhatItsOriginHasDeletedAndErasesOnEveryReplica() {
+        String originNode = mirrorOfAStreamOnOneNode();
+        cluster.publish("O.a", "2", "2");
+        cluster.publish("O.a", "3", "3");
+        cluster.nodes.run(2 * SECOND);
+        cluster.api("STREAM.MSG.DELETE.O", json("{'seq':2}"));
+        cluster.api("STREAM.MSG.DELETE.O", json("{'seq':3,'no_erase':true}"));
+        cluster.nodes.run(3 * SECOND);
+        assertThat(cluster.members.values().stream()
+                        .flatMap(member -> member.host.groups().stream())
+                        .flatMap(group -> group.streams().all().stream())
+                        .filter(stream -> stream.config().name().equals("M")))
+                .hasSize(3)
+                .allSatisfy(replica -> assertThat(Stored.messages(replica.store()))
+                        .map(Stored::payload)
+                        .containsExactly("1", "3"));
+
+        cluster.crash(originNode, true);
+        cluster.nodes.run(30 * SECOND);
+        cluster.api("STREAM.LEADER.STEPDOWN.M", "");
+        cluster.nodes.run(10 * SECOND);
+        Message got = cluster.request(cluster.router, SECOND, "$JS.API.DIRECT.GET.O.O.a", "");
+        assertThat(got == null ? "" : got.payload()).isEmpty();
     }
 
     @Test

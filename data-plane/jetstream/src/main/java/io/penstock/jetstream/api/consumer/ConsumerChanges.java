@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Requests;
@@ -13,19 +14,26 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.storage.StreamStore;
 import java.time.Instant;
+import java.util.List;
 
 /** Requests that pause, reset and delete consumers. */
 public final class ConsumerChanges {
     private static final String RESET = "consumer_reset_response";
+    private static final int MAX_UNFINISHED = 10_000;
 
     private final JetStreamOptions options;
 
@@ -73,13 +81,19 @@ public final class ConsumerChanges {
 
     public void reset(ApiCall call, String streamName, String name) throws InvalidJsonException {
         Requests.Reset request = call.body().length == 0
-                ? new Requests.Reset(0)
+                ? new Requests.Reset(0, null)
                 : JetStreamJson.readOne(call.body(), Requests.Reset.class);
         StreamLeader stream = Calls.stream(call, streamName);
         ConsumerLeader consumer = ConsumerRequests.consumer(stream, name);
+        checkUnfinished(stream, consumer.live().filter(), request);
         // The deliver policy binds clients, as in nats-server. The control plane may move any consumer anywhere.
         if (request.seq() > 0 && !call.management()) {
-            checkReset(stream, consumer.config(), request.seq());
+            checkReset(
+                    stream,
+                    consumer.config(),
+                    request.unfinished().isEmpty()
+                            ? request.seq()
+                            : request.unfinished().getFirst());
         }
         ConsumerConfig config = consumer.config();
         if (SourcingConsumers.isFromCopy(call) && config.ackPolicy() != AckPolicy.FLOW_CONTROL) {
@@ -87,30 +101,71 @@ public final class ConsumerChanges {
             ConsumerInfos.ofOne(call, RESET, stream, name, info -> Responder.ok(call, RESET, info));
             return;
         }
-        proposeReset(stream, consumer, request.seq(), Calls.waiter(call, result -> {
+        SourcingConsumers.skipMirrored(call, stream);
+        proposeReset(stream, consumer, request.seq(), request.unfinished(), Calls.waiter(call, result -> {
             if (!(result instanceof ApplyResult.Count sequence)) {
                 Responder.error(call, RESET, JsError.CONSUMER_NOT_FOUND.of());
                 return;
             }
             ConsumerInfos.ofOne(call, RESET, stream, name, info -> {
-                byte[] headers =
-                        SourcingConsumers.asksForIdentity(call) ? SourcingConsumers.identity(stream) : Headers.NONE;
+                byte[] headers = SourcingConsumers.asksForIdentity(call)
+                        ? SourcingConsumers.identity(call, stream)
+                        : Headers.NONE;
                 Responder.ok(call, RESET, headers, info.put("reset_seq", sequence.value()));
                 AuditEvents.consumer(call, "update", streamName, config);
             });
         }));
     }
 
-    /** @param sequence 0 for the one behind the ack floor */
-    static void proposeReset(StreamLeader stream, ConsumerLeader consumer, long sequence, Waiter waiter) {
+    /**
+     * @param sequence 0 for the one behind the ack floor
+     * @param unfinished earlier sequences to deliver first
+     */
+    static void proposeReset(
+            StreamLeader stream, ConsumerLeader consumer, long sequence, List<Long> unfinished, Waiter waiter) {
         // The floor clients see is the leader's, which may be ahead of the log.
         long target = sequence > 0 ? sequence : consumer.live().ackFloorStream() + 1;
         // Acknowledgements that come after the reset in the log would be ignored, and a work queue would keep their
         // messages.
         consumer.logProgress();
-        byte[] body =
-                new ByteWriter(24).varint(consumer.live().id()).varint(target).toBytes();
-        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_RESET, body, waiter);
+        ByteWriter body = new ByteWriter(24).varint(consumer.live().id()).varint(target);
+        unfinished.forEach(body::varint);
+        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_RESET, body.toBytes(), waiter);
+    }
+
+    /** The consumer delivers these messages without asking its filter, so that is checked here. */
+    private static void checkUnfinished(StreamLeader stream, SubjectFilter filter, Requests.Reset request) {
+        if (request.unfinished().isEmpty()) {
+            return;
+        }
+        if (!stream.group().supports(ClusterFeature.SAFE_DEFAULTS)) {
+            throw JsError.CONSUMER_INVALID_RESET.raise("unfinished needs release 0.7.0 on all nodes");
+        }
+        StreamStore store = stream.machine().store();
+        if (request.unfinished().size() > MAX_UNFINISHED
+                || request.seq() > store.state().lastSequence() + 1) {
+            throw JsError.CONSUMER_INVALID_RESET.raise(
+                    "unfinished takes at most " + MAX_UNFINISHED + " sequences, and a seq up to the stream's next");
+        }
+        long before = 0;
+        for (Long sequence : request.unfinished()) {
+            if (sequence == null || sequence <= before || sequence >= request.seq()) {
+                throw JsError.CONSUMER_INVALID_RESET.raise("unfinished must be rising sequences below seq");
+            }
+            if (store.nextSequence(filter, sequence, sequence)
+                    != store.nextSequence(SubjectFilter.ALL, sequence, sequence)) {
+                throw JsError.CONSUMER_INVALID_RESET.raise(
+                        "unfinished message " + sequence + " does not match the filter");
+            }
+            before = sequence;
+        }
+        ApiError noMemory = stream.account()
+                .stateRefusal(
+                        stream.machine(),
+                        SequenceBitmap.memoryBytesOf(request.unfinished().size(), request.seq()));
+        if (noMemory != null) {
+            throw new JsException(noMemory);
+        }
     }
 
     private static void checkReset(StreamLeader stream, ConsumerConfig config, long sequence) {

@@ -54,6 +54,7 @@ import io.penstock.storage.StorageException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -117,6 +118,7 @@ public final class ConsumerCreation {
         StreamLeader stream = Calls.stream(call, streamName);
         if (!ConsumerRules.counts(asked)) {
             SourcingConsumers.checkIdentity(call, stream);
+            SourcingConsumers.skipMirrored(call, stream);
             asked = SourcingConsumers.adapt(
                     asked,
                     stream.machine(),
@@ -418,7 +420,7 @@ public final class ConsumerCreation {
             if (Redirects.isOutdated(call)) {
                 stream.ledConsumers().stopLateConsumers();
             }
-            byte[] headers = ConsumerRules.counts(config) ? Headers.NONE : SourcingConsumers.identity(stream);
+            byte[] headers = ConsumerRules.counts(config) ? Headers.NONE : SourcingConsumers.identity(call, stream);
             Responder.ok(call, CREATED, headers, info);
             if (!config.direct() || !stream.group().clustered()) {
                 stream.account().advisories().consumer("CREATED", stream.name(), id, action);
@@ -433,7 +435,7 @@ public final class ConsumerCreation {
         if (consumer == null) {
             then.run();
         } else {
-            ConsumerChanges.proposeReset(stream, consumer, 0, _ -> then.run());
+            ConsumerChanges.proposeReset(stream, consumer, 0, List.of(), _ -> then.run());
         }
     }
 

@@ -9,6 +9,7 @@ import io.penstock.jetstream.consumer.deadletter.ReceiverNotes;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.sourcing.RemovalFeeds;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
@@ -73,6 +74,7 @@ public final class LetterService {
                 }
                 case LetterRequest.Routes routes -> reply.accept(routes(stream, routes));
                 case LetterRequest.ForFailover request -> FailoverService.answer(stream, request.body(), reply);
+                case LetterRequest.ForMirror request -> reply.accept(RemovalFeeds.answer(stream, request.body()));
                 case null ->
                     reply.accept(LetterReply.refused("the leader of stream " + name + " does not know this request"));
             }

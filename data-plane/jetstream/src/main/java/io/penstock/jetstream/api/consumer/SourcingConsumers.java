@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.consumer;
 
 import io.penstock.broker.ConnectionKind;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.sourcing.RestoredQueue;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -95,13 +96,21 @@ public final class SourcingConsumers {
         }
     }
 
+    /** Lets a restored queue go on behind its mirror. No client may move its sequence. */
+    static void skipMirrored(ApiCall call, StreamLeader stream) {
+        if (call.origin() == null || call.origin().kind().equals(ConnectionKind.JETSTREAM.text())) {
+            RestoredQueue.skipMirrored(stream, call.headers());
+        }
+    }
+
     static boolean asksForIdentity(ApiCall call) {
         return Headers.value(call.headers(), IDENTITY) != null;
     }
 
     /** The header block that tells the stream's identity. */
-    static byte[] identity(StreamLeader stream) {
-        return Headers.of(IDENTITY + ": " + stream.identity() + "\r\n");
+    static byte[] identity(ApiCall call, StreamLeader stream) {
+        return RestoredQueue.withOutcome(
+                Headers.of(IDENTITY + ": " + stream.identity() + "\r\n"), stream, call.headers());
     }
 
     /**

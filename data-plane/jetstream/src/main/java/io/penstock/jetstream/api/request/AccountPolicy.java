@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.request;
 
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.config.DeclaredReplicas;
+import io.penstock.jetstream.config.FollowingMirrors;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.ReplicaCount;
@@ -36,7 +37,9 @@ public final class AccountPolicy {
         StreamConfig sized = existing != null && ReplicaCount.repeats(account.limits(), existing, asked)
                 ? asked.toBuilder().numReplicas(existing.numReplicas()).build()
                 : withReplicas(account, existing, asked);
-        StreamConfig config = keepingPromotion(account, existing, sized);
+        StreamConfig config = FollowingMirrors.mark(
+                keepingPromotion(account, existing, sized),
+                existing == null ? asked.mirrorDirect() : FollowingMirrors.isMarked(existing));
         if (existing != null) {
             for (MetadataFlag flag : MetadataFlag.values()) {
                 config = flag.inherit(existing, config);
@@ -61,6 +64,7 @@ public final class AccountPolicy {
         if (ShownReplicas.of(given) != ShownReplicas.NONE && (call.trusted() || given.numReplicas() > 1)) {
             config = ShownReplicas.set(config, ShownReplicas.of(given));
         }
+        config = FollowingMirrors.mark(config, FollowingMirrors.isMarked(given));
         if (!call.management()) {
             checkFormerName(account, config);
             return config;
@@ -116,6 +120,7 @@ public final class AccountPolicy {
             config = withArchive(before, config);
         }
         config = MetadataFlag.FAILOVER.inherit(before, config);
+        config = FollowingMirrors.mark(config, FollowingMirrors.isMarked(before) && asked.mirrorDirect());
         config = withDeclared(
                 call.account(), config, DeclaredReplicas.afterUpdate(before, asked.numReplicas(), call.management()));
         return Promotion.isMadeBy(before, asked) && call.account().context().spansRegions()

@@ -62,5 +62,11 @@ public final class Requests {
         }
     }
 
-    public record Reset(@JsonProperty("seq") long seq) {}
+    public record Reset(
+            @JsonProperty("seq") long seq,
+            @JsonProperty("unfinished") List<Long> unfinished) {
+        public Reset {
+            unfinished = unfinished == null ? List.of() : unfinished;
+        }
+    }
 }

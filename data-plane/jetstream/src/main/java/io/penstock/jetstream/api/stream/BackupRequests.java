@@ -42,7 +42,6 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
@@ -179,9 +178,6 @@ public final class BackupRequests {
         long archived = spills ? Resources.archiveRoom(account.context()) : 0;
         boolean unlimited = most < 0 || archived > Long.MAX_VALUE - SLACK - most;
         return new Restores.Terms(
-                given -> Optional.of(given).filter(readers::keeps).map(check),
-                limit,
-                unlimited ? -1 : most + archived + SLACK,
-                spills);
+                given -> readers.restored(given).map(check), limit, unlimited ? -1 : most + archived + SLACK, spills);
     }
 }

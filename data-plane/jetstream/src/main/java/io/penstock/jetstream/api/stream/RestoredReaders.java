@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.stream;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.broker.account.ConnectorSubjects;
+import io.penstock.jetstream.backup.QuietCopy;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -9,6 +10,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Who will read a restored stream, as the control plane says in a header of the request. The private consumers of other
@@ -16,11 +18,13 @@ import java.util.List;
  *
  * @param connectors the ids of the stream's connectors; null when they are unknown
  * @param copies whether the mirrors and sources of the snapshot's stream will read it
+ * @param beside whether it stands beside that stream, and does not replace it
  */
 record RestoredReaders(
         @JsonProperty("connectors") List<String> connectors,
-        @JsonProperty("copies") boolean copies) {
-    private static final RestoredReaders ALL = new RestoredReaders(null, true);
+        @JsonProperty("copies") boolean copies,
+        @JsonProperty("beside") boolean beside) {
+    private static final RestoredReaders ALL = new RestoredReaders(null, true, false);
 
     private static final String HEADER = "Penstock-Readers";
 
@@ -31,7 +35,12 @@ record RestoredReaders(
                 : JetStreamJson.read(header.getBytes(StandardCharsets.UTF_8), RestoredReaders.class, false);
     }
 
-    boolean keeps(ConsumerConfig consumer) {
+    /** What becomes of a consumer of the archive; empty if it is left out. */
+    Optional<ConsumerConfig> restored(ConsumerConfig consumer) {
+        return Optional.of(consumer).filter(this::keeps).map(kept -> beside ? QuietCopy.of(kept) : kept);
+    }
+
+    private boolean keeps(ConsumerConfig consumer) {
         String name = consumer.durableName();
         if (ConnectorSubjects.isConsumer(name)) {
             return connectors == null || connectors.stream().anyMatch(name::contains);

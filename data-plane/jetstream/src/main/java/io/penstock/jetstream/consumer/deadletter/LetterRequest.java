@@ -100,6 +100,14 @@ public sealed interface LetterRequest {
         }
     }
 
+    /** A mirror's request for its origin's removals. The package {@code sourcing} reads its body. */
+    record ForMirror(byte[] body) implements LetterRequest {
+        @Override
+        public void write(ByteWriter out) {
+            out.u8('M').block(body);
+        }
+    }
+
     /** Null for a request of a later release. */
     static LetterRequest read(ByteReader in) {
         return switch (in.u8()) {
@@ -116,6 +124,7 @@ public sealed interface LetterRequest {
                         in.bool());
             case 'D' -> new Delete(Selection.read(in), in.text());
             case 'F' -> new ForFailover(in.block());
+            case 'M' -> new ForMirror(in.block());
             case 'O' -> new Routes(in.latin(), in.text());
             default -> null;
         };

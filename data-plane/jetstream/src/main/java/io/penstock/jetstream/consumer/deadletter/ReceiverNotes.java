@@ -6,7 +6,7 @@ import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.cut.Receivers;
 
-/** Writes the {@link Receivers} of a stream that has had a standby. Called on the loop. */
+/** Writes the {@link Receivers} of a stream that has had a standby or mirror. Called on the loop. */
 public final class ReceiverNotes {
     private ReceiverNotes() {}
 

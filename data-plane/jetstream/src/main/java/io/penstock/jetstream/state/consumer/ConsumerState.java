@@ -52,7 +52,7 @@ public final class ConsumerState {
     /** Messages that were delivered as often as allowed; null when there are none. */
     private LongTable exhausted;
 
-    /** Null unless the deliver policy is last_per_subject. */
+    /** Null unless the deliver policy is last_per_subject, or a reset has named unfinished messages. */
     private InitialSequences initial;
 
     /** The number of the table's snapshot that this object was made after; see {@link ConsumerTable#edit}. */

@@ -18,7 +18,7 @@ public final class CutConfig {
         return origin.retention() == RetentionPolicy.LIMITS && !Failover.isBucket(origin);
     }
 
-    static boolean hasLongerLimits(StreamConfig own, StreamConfig origin) {
+    public static boolean hasLongerLimits(StreamConfig own, StreamConfig origin) {
         return longer(own.maxAge(), origin.maxAge()) != origin.maxAge()
                 || longer(own.maxMsgs(), origin.maxMsgs()) != origin.maxMsgs()
                 || longer(own.maxBytes(), origin.maxBytes()) != origin.maxBytes()

@@ -1,11 +1,13 @@
 package io.penstock.jetstream.state.cut;
 
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StreamStore;
+import java.util.Arrays;
 
 /**
- * The {@link Removal}s that one standby has not confirmed. A scan of the store finds those from before the log began. It
+ * The {@link Removal}s that one standby or mirror has not confirmed. A scan of the store finds those from before the log began. It
  * is not replicated. Owned by the loop.
  */
 public final class RemovalLog {
@@ -18,6 +20,7 @@ public final class RemovalLog {
     private static final int LOOKUP_COST = 16;
 
     private final long scanEnd;
+    private final Removal.Cause least;
     private long scanned;
     private ByteWriter entries = new ByteWriter(16);
     private int scanBytes;
@@ -33,14 +36,25 @@ public final class RemovalLog {
     private long runTo;
 
     public RemovalLog(long horizon) {
+        this(horizon, horizon, Removal.Cause.DISCARDED);
+    }
+
+    /** @param least the weakest cause that it takes */
+    RemovalLog(long horizon, long scanEnd, Removal.Cause least) {
         this.horizon = horizon;
-        this.scanEnd = horizon;
+        this.scanEnd = scanEnd;
+        this.least = least;
+    }
+
+    /** Notes a purge without a filter. A mirror that leaves out the work of limits still wants it. */
+    void purged(long from, long to) {
+        add(least == Removal.Cause.DELETED ? least : Removal.Cause.DISCARDED, from, to, SubjectFilter.ALL);
     }
 
     void add(Removal.Cause cause, long from, long to, SubjectFilter filter) {
         long end = Math.min(to, horizon);
         overflown |= entries.length() - scanBytes > MAX_BYTES;
-        if (from > end || overflown) {
+        if (from > end || overflown || cause.compareTo(least) < 0) {
             return;
         }
         if (filter.isAll() && cause == runCause && from == runTo + 1) {
@@ -95,7 +109,21 @@ public final class RemovalLog {
         return entries.toBytes();
     }
 
-    /** Drops as many bytes as {@link #cutAt} returned. */
+    /** Returns the first entries, up to the one that passes this size. They stay until {@link #confirm}. */
+    public byte[] page(int bytes) {
+        endRun();
+        ByteReader in = new ByteReader(entries.array(), 0, entries.length());
+        while (in.hasMore() && in.position() < bytes) {
+            var _ = Removal.read(in);
+        }
+        return Arrays.copyOf(entries.array(), in.position());
+    }
+
+    public int length() {
+        return entries.length();
+    }
+
+    /** Drops as many bytes as {@link #cutAt} or {@link #page} returned. */
     public void confirm(int bytes) {
         entries = new ByteWriter(16).raw(entries.array(), bytes, entries.length() - bytes);
         scanBytes = 0;

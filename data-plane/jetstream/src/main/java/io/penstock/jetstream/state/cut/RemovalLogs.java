@@ -5,7 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Passes a stream's removals to the logs of its standbys. It is not replicated. Owned by the loop. */
+/** Passes a stream's removals to the logs of its standbys and mirrors. It is not replicated. Owned by the loop. */
 public final class RemovalLogs {
     /** Every replica remembers so many erasures, for the time before the stream records its {@link Deletions}. */
     public static final int MAX_ERASURES = 1_024;
@@ -17,7 +17,15 @@ public final class RemovalLogs {
 
     /** @param horizon the standby's last sequence */
     public RemovalLog open(long horizon) {
-        RemovalLog log = new RemovalLog(horizon);
+        return open(new RemovalLog(horizon));
+    }
+
+    /** Opens a log of the removals with this cause or a stronger one. A scan cannot tell causes, so it is the weakest. */
+    public RemovalLog openForMirror(Removal.Cause least, long last) {
+        return open(new RemovalLog(Long.MAX_VALUE, least == Removal.Cause.DISCARDED ? last : 0, least));
+    }
+
+    private RemovalLog open(RemovalLog log) {
         if (erasures != null) {
             erasures.forEach(sequence -> log.add(Removal.Cause.ERASED, sequence, sequence, SubjectFilter.ALL));
         }
@@ -48,6 +56,11 @@ public final class RemovalLogs {
         for (int i = 0; i < logs.size(); i++) {
             logs.get(i).add(cause, from, to, filter);
         }
+    }
+
+    /** Notes a purge without a filter. */
+    public void purged(long from, long to) {
+        logs.forEach(log -> log.purged(from, to));
     }
 
     /** The logs are charged by their owners. */

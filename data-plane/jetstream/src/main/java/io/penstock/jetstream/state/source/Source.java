@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
@@ -78,6 +79,25 @@ public final class Source {
 
     private static String keyOf(String origin, String mapping) {
         return origin + " " + mapping;
+    }
+
+    /** The part of a key that names the origin. */
+    public static String originOf(String key) {
+        return key.substring(0, Math.max(0, key.indexOf(' ')));
+    }
+
+    public static Set<String> originsOf(Set<String> keys) {
+        return keys.stream().map(Source::originOf).collect(Collectors.toSet());
+    }
+
+    /** Whether the text is the key of a source, and not of a mirror. */
+    public static boolean isKey(String text) {
+        return text.split(" ", -1).length == 3 && filtersOf(text).stream().allMatch(Subjects::isValidPattern);
+    }
+
+    /** The origin's subjects that the source of a key copies. */
+    public static List<String> filtersOf(String key) {
+        return List.of(Subjects.fromUtf8(key.split(" ", -1)[1]).split("\f", -1));
     }
 
     private static String originOf(StreamSource config) {

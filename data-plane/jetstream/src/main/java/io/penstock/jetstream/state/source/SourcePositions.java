@@ -6,6 +6,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
@@ -13,7 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * How far a stream has copied each origin. The position of a removed source is kept while the stream may still hold its
- * messages, so that adding the source again copies nothing twice.
+ * messages, so that adding the source again copies nothing twice. It is also kept while sources with other filters or
+ * transforms copy from its origin, because they pass over what it has copied.
  */
 public final class SourcePositions implements OptionalState {
     /** The most sources of one stream. As many positions of removed sources are kept. */
@@ -24,6 +26,9 @@ public final class SourcePositions implements OptionalState {
 
     /** A round of failing over and back leaves two origins. */
     private static final int MAX_LEFT_ORIGINS = 4;
+
+    /** The key under which a mirror notes the highest sequence that it keeps although its origin has removed it. */
+    public static final String KEPT = "*";
 
     private static final int POSITION_BYTES = 200;
 
@@ -83,8 +88,15 @@ public final class SourcePositions implements OptionalState {
      *
      * @param before the keys of the sources so far
      * @param firstSequence of the stream
+     * @param keepsEarlier false for the records of releases up to 0.6.0, which keep no position for other sources
      */
-    public void reconfigured(Set<String> before, Set<String> after, long firstSequence) {
+    public void reconfigured(Set<String> before, Set<String> after, long firstSequence, boolean keepsEarlier) {
+        Set<String> continued = new HashSet<>(Source.originsOf(before));
+        continued.retainAll(keepsEarlier ? Source.originsOf(after) : Set.of());
+        continued.remove(Source.MIRROR_KEY);
+        Set<String> removed = new HashSet<>(before);
+        removed.removeAll(after);
+        Set<String> edited = Source.originsOf(removed);
         List<SourcePosition> retired = new ArrayList<>();
         for (SourcePosition position : all()) {
             String left = sourceThatLeft(position);
@@ -92,8 +104,11 @@ public final class SourcePositions implements OptionalState {
             if (before.contains(source) && after.contains(source)) {
                 continue;
             }
+            String origin = Source.originOf(position.key());
+            // A source that is only added again after a purge begins anew.
+            boolean needed = continued.contains(origin) && (edited.contains(origin) || !after.contains(position.key()));
             if (left != null
-                    || position.storedAt() < firstSequence
+                    || (position.storedAt() < firstSequence && !needed)
                     || position.key().equals(Source.MIRROR_KEY)
                     || (position.key().equals(FORMER_ORIGIN) && !after.contains(Source.MIRROR_KEY))) {
                 remove(position);

@@ -1,0 +1,170 @@
+package io.penstock.jetstream.sourcing;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.consumer.deadletter.LetterReply;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.Cut;
+import io.penstock.jetstream.state.CutRecord;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.cut.CutConfig;
+import io.penstock.jetstream.state.cut.Removal.Cause;
+import io.penstock.jetstream.state.cut.RemovalLog;
+import io.penstock.jetstream.state.source.StreamRole;
+import io.penstock.jetstream.stream.StreamFeature;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StorageException;
+import io.penstock.storage.StreamState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tells the mirrors of the account what a stream has removed. A new feed begins with the deletions that the stream has
+ * recorded and with the gaps in its store, so a mirror keeps no position in them. Owned by the loop.
+ */
+public final class RemovalFeeds implements StreamFeature {
+    private static final int PAGE_BYTES = 64 << 10;
+    private static final int FEED_BYTES = 400;
+    private static final long MAX_IDLE_NANOS = 30_000_000_000L;
+    private static final long SWEEP_NANOS = 1_000_000_000L;
+
+    private final StreamLeader stream;
+    private final StreamMachine machine;
+    private final Map<String, Feed> byMirror = new HashMap<>();
+    private GroupLoop.Timer timer;
+    private boolean running;
+    private long charged;
+
+    private static final class Feed {
+        final long id;
+        final long since;
+        final RemovalLog log;
+        long confirmed;
+        long askedAt;
+
+        Feed(long id, long since, RemovalLog log) {
+            this.id = id;
+            this.since = since;
+            this.log = log;
+        }
+    }
+
+    public RemovalFeeds(StreamLeader stream) {
+        this.stream = stream;
+        this.machine = stream.machine();
+    }
+
+    @Override
+    public void start() {
+        running = true;
+    }
+
+    @Override
+    public void stop() {
+        running = false;
+        reconfigured();
+    }
+
+    /** Retention and limits decide what a feed has. */
+    @Override
+    public void reconfigured() {
+        List.copyOf(byMirror.keySet()).forEach(this::close);
+        sweep();
+    }
+
+    /** Answers a {@link RemovalRequest}. */
+    public static LetterReply answer(StreamLeader stream, byte[] body) {
+        RemovalFeeds feeds = stream.feature(RemovalFeeds.class);
+        RemovalRequest request = RemovalRequest.decode(body);
+        try {
+            StreamState state = stream.machine().store().state();
+            boolean copied = request.last() <= state.lastSequence()
+                    && (request.identity().isEmpty() || request.identity().equals(stream.identity()));
+            if (feeds != null && feeds.running && copied) {
+                return LetterReply.ok(feeds.next(request, state).encode());
+            }
+        } catch (StorageException e) {
+            // The store has reported the damage, and the mirror asks again.
+        }
+        return new LetterReply(
+                LetterReply.Status.UNANSWERED, "stream " + stream.name() + " cannot tell its removals", new byte[0]);
+    }
+
+    private RemovalRequest.Answer next(RemovalRequest request, StreamState state) {
+        Feed feed = byMirror.get(request.mirror());
+        if (feed == null || feed.id != request.feed() || feed.log.overflown() || request.offset() < feed.confirmed) {
+            close(request.mirror());
+            feed = open(request, state);
+            byMirror.put(request.mirror(), feed);
+        } else if (request.offset() > feed.confirmed) {
+            feed.log.confirm((int) (request.offset() - feed.confirmed));
+            feed.confirmed = request.offset();
+        }
+        feed.askedAt = stream.group().loop().steady();
+        if (timer == null) {
+            sweep();
+        }
+        if (!machine.features().deletions().exists()
+                && !StreamRole.of(machine.config()).isStandby()) {
+            stream.write(CutRecord.recordDeletions(stream.id()), 0, Waiter.NOBODY);
+        }
+        boolean scanning = feed.log.length() >= PAGE_BYTES || feed.log.scan(machine.store());
+        byte[] page = feed.log.page(PAGE_BYTES);
+        return new RemovalRequest.Answer(
+                feed.id, feed.since, state.lastSequence(), scanning || page.length < feed.log.length(), page);
+    }
+
+    private Feed open(RemovalRequest request, StreamState state) {
+        RemovalLog log = Cut.removalsOf(machine).openForMirror(leastCause(request), state.lastSequence());
+        machine.features().deletions().replay(0, log);
+        long since = stream.identitySince();
+        return new Feed(
+                stream.group().random().nextLong() | 1,
+                state.messages() == 0 ? since : Math.min(since, state.firstTimestampNanos()),
+                log);
+    }
+
+    private Cause leastCause(RemovalRequest request) {
+        StreamConfig config = machine.config();
+        // A queue removes each message once its mirror has it.
+        if (config.retention() != RetentionPolicy.LIMITS) {
+            return Cause.ERASED;
+        }
+        return switch (request.scope()) {
+            case ERASURES -> Cause.ERASED;
+            case DELETIONS -> CutConfig.hasLongerLimits(request.limits(), config) ? Cause.DELETED : Cause.DISCARDED;
+            case ALL -> Cause.DISCARDED;
+        };
+    }
+
+    private void close(String mirror) {
+        Feed feed = byMirror.remove(mirror);
+        if (feed != null) {
+            Cut.removalsOf(machine).close(feed.log);
+        }
+    }
+
+    /** Drops the feeds that nobody asks, and charges the others. */
+    private void sweep() {
+        GroupLoop loop = stream.group().loop();
+        long bytes = 0;
+        for (String mirror : List.copyOf(byMirror.keySet())) {
+            Feed feed = byMirror.get(mirror);
+            if (loop.steady() - feed.askedAt > MAX_IDLE_NANOS) {
+                close(mirror);
+            } else {
+                bytes += FEED_BYTES + feed.log.memoryBytes();
+            }
+        }
+        if (bytes != charged) {
+            stream.account().shared().memory().charge(bytes - charged);
+            charged = bytes;
+        }
+        if (timer != null) {
+            timer.cancel();
+        }
+        timer = byMirror.isEmpty() ? null : loop.schedule(SWEEP_NANOS, this::sweep);
+    }
+}

@@ -1,0 +1,173 @@
+package io.penstock.jetstream.sourcing;
+
+import static io.penstock.jetstream.Stored.json;
+import static io.penstock.jetstream.TestingSimCluster.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingSimNode;
+import io.penstock.jetstream.state.Cut;
+import io.penstock.jetstream.state.cut.Removal;
+import io.penstock.protocol.binary.ByteReader;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the removals in an origin do to its mirrors. */
+class MirrorRemovalsTest {
+    private static final String MIRROR = "'mirror':{'name':'O'}";
+    private static final String FOLLOWER = MIRROR + ",'mirror_direct':true";
+    private static final String SUSPENDED = ",'metadata':{'penstock.suspended':'true'}";
+
+    private final TestingSimNode node = new TestingSimNode().start();
+
+    private void origin(String more) {
+        node.create("O", "'subjects':['o.*'],'allow_direct':true" + more);
+        List.of("a", "b", "c", "d", "e").forEach(key -> node.publish("o." + key, key));
+    }
+
+    private void api(String request, String body) {
+        assertThat(node.api(request, json(body)).get("error")).isNull();
+    }
+
+    private List<String> settled(String stream) {
+        node.loop.advance(3 * SECOND);
+        return node.payloads(stream);
+    }
+
+    /** The sequences whose bytes a stream has overwritten. */
+    private List<Long> erased(String stream) {
+        var logs = Cut.removalsOf(node.stream(stream).machine());
+        var log = logs.openForMirror(Removal.Cause.ERASED, 0);
+        List<Long> sequences = new ArrayList<>();
+        for (ByteReader in = new ByteReader(log.page(1 << 10)); in.hasMore(); ) {
+            sequences.add(Removal.read(in).from());
+        }
+        logs.close(log);
+        return sequences;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "memory"})
+    void aBackupFollowsOnlyErasuresAndOneThatAskedToAnswerFollowsAll(String storage) {
+        String stored = ",'storage':'" + storage + "'";
+        origin(stored);
+        node.create("BACKUP", MIRROR + stored);
+        node.create("SECOND", "'mirror':{'name':'BACKUP'}");
+        node.create("AUDIT", MIRROR + ",'deny_delete':true");
+        node.create("FOLLOWER", FOLLOWER + stored);
+        node.loop.advance(SECOND);
+        assertThat(MirrorReads.answers(node.stream("BACKUP"))).isTrue();
+
+        api("STREAM.MSG.DELETE.O", "{'seq':2}");
+        assertThat(settled("BACKUP")).containsExactly("a", "c", "d", "e");
+        assertThat(MirrorReads.answers(node.stream("BACKUP"))).isTrue();
+        api("STREAM.MSG.DELETE.O", "{'seq':3,'no_erase':true}");
+        api("STREAM.PURGE.O", "{'filter':'o.d'}");
+        assertThat(settled("FOLLOWER")).containsExactly("a", "e");
+        api("STREAM.PURGE.O", "");
+        node.publish("o.f", "f");
+
+        assertThat(settled("FOLLOWER")).containsExactly("f");
+        assertThat(MirrorReads.answers(node.stream("FOLLOWER"))).isTrue();
+        for (String backup : List.of("BACKUP", "SECOND")) {
+            assertThat(node.payloads(backup)).containsExactly("a", "c", "d", "e", "f");
+            assertThat(erased(backup)).containsExactly(2L);
+        }
+        assertThat(node.payloads("AUDIT")).hasSize(6);
+        assertThat(MirrorReads.answers(node.stream("BACKUP"))).isFalse();
+    }
+
+    @Test
+    void sendingBackTheInheritedSettingDoesNotMakeABackupFollow() {
+        origin("");
+        node.create("M", MIRROR);
+        node.update("M", FOLLOWER);
+        api("STREAM.PURGE.O", "");
+        assertThat(settled("M")).hasSize(5);
+        node.crash();
+        api("STREAM.DELETE.O", "");
+        assertThat(MirrorReads.answers(node.stream("M"))).isFalse();
+        api("STREAM.PURGE.M", "{'seq':6}");
+        assertThat(MirrorReads.answers(node.stream("M"))).isTrue();
+    }
+
+    @Test
+    void removalsReachAMirrorThatWasStoppedAcrossACrash() {
+        origin("");
+        node.create("BACKUP", MIRROR);
+        node.create("FOLLOWER", FOLLOWER);
+        node.loop.advance(SECOND);
+        node.update("BACKUP", MIRROR + SUSPENDED);
+        node.update("FOLLOWER", FOLLOWER + SUSPENDED);
+        api("STREAM.MSG.DELETE.O", "{'seq':4}");
+        api("STREAM.PURGE.O", "{'seq':3}");
+        node.checkpoint();
+        node.crash();
+        assertThat(settled("BACKUP")).hasSize(5);
+
+        node.update("BACKUP", MIRROR + ",'metadata':{'penstock.suspended':'false'}");
+        node.update("FOLLOWER", FOLLOWER + ",'metadata':{'penstock.suspended':'false'}");
+        assertThat(settled("BACKUP")).containsExactly("a", "b", "c", "e");
+        assertThat(node.payloads("FOLLOWER")).containsExactly("c", "e");
+    }
+
+    @Test
+    void aBucketsMirrorLosesExpiredKeysAndPurgedChunks() {
+        node.create("KV_b", "'subjects':['k.*'],'allow_msg_ttl':true,'max_age':60000000000,'deny_delete':true");
+        node.create("KV_m", "'mirror':{'name':'KV_b'},'deny_delete':true");
+        node.create("OBJ_b", "'subjects':['c.*']");
+        node.create("OBJ_m", "'mirror':{'name':'OBJ_b'}");
+        node.publish("k.short", "short", "Nats-TTL", "2s");
+        node.publish("k.long", "long");
+        for (int i = 0; i < 9_000; i++) {
+            node.publish(i % 3_000 == 1 ? "c.kept" : "c.gone", "x");
+        }
+        assertThat(node.payloads("KV_m")).hasSize(2);
+        api("STREAM.PURGE.OBJ_b", "{'filter':'c.gone'}");
+
+        node.loop.advance(2 * SECOND);
+        assertThat(settled("KV_m")).containsExactly("long");
+        assertThat(node.payloads("OBJ_m")).hasSize(3);
+        node.loop.advance(60 * SECOND);
+        assertThat(node.payloads("KV_m")).isEmpty();
+    }
+
+    @Test
+    void aMirrorWithLongerLimitsKeepsWhatOnlyLimitsRemoved() {
+        origin(",'max_msgs':5");
+        node.create("M", FOLLOWER);
+        node.loop.advance(SECOND);
+        node.publish("o.f", "f");
+        api("STREAM.MSG.DELETE.O", "{'seq':3,'no_erase':true}");
+        assertThat(settled("M")).containsExactly("a", "b", "d", "e", "f");
+        api("STREAM.PURGE.O", "");
+        assertThat(settled("M")).containsExactly("a");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"workqueue", "interest"})
+    void aMirrorKeepsWhatItTookFromAQueue(String retention) {
+        node.create("O", "'allow_direct':true,'retention':'" + retention + "'");
+        node.create("M", FOLLOWER);
+        node.publish("O", "job");
+        assertThat(settled("O")).isEmpty();
+        assertThat(settled("M")).containsExactly("job");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 6})
+    void anOriginThatWasCreatedAgainRemovesNothingOfTheEarlierOne(int firstSequence) {
+        origin("");
+        node.create("M", FOLLOWER);
+        node.loop.advance(SECOND);
+        api("STREAM.DELETE.O", "");
+        origin(",'first_seq':" + firstSequence);
+        node.publish("o.f", "f");
+        node.loop.advance(3 * SECOND);
+        api("STREAM.MSG.DELETE.O", "{'seq':" + firstSequence + "}");
+        api("STREAM.PURGE.O", "");
+        assertThat(settled("M")).containsExactly("a", "b", "c", "d", "e");
+    }
+}
