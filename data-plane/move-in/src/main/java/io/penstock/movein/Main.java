@@ -71,6 +71,11 @@ public final class Main implements Callable<Integer> {
     private boolean ignoreLimits;
 
     @Option(
+            names = "--allow-repeats",
+            description = "Continue even if the origin cannot tell which messages above an ack floor are finished.")
+    private boolean allowRepeats;
+
+    @Option(
             names = "--server-config",
             paramLabel = "FILE",
             description = "The origin's configuration, if it is on this machine. It gets an include for the link.")
@@ -187,7 +192,9 @@ public final class Main implements Callable<Integer> {
                 return obstacles.isEmpty() ? 0 : OBSTACLES;
             }
             Mover mover = new Mover(
-                    new CutOver.Setting(origin, target, link, settle, old.canPauseConsumers(), report::say), report);
+                    new CutOver.Setting(
+                            origin, target, link, settle, old.canPauseConsumers(), allowRepeats, report::say),
+                    report);
             if (setup != null) {
                 mover.link(setup, linkTimeout);
             }

@@ -407,7 +407,14 @@ class MoveInWireTest {
                 keep(new TestingPublisher(connect(url("app", second.port())).nats(), "orders"));
         orders.awaitMore();
         startReplicatedConsumerAtSixOfSeven();
-        succeed("--replicas=1");
+        declare(origin, "QUIET", "stuck", "");
+        Map<Long, Message> jobs = await().atMost(PATIENCE)
+                .until(() -> TestingAccount.fetch(origin, "QUIET", "stuck", 2), got -> !got.isEmpty());
+        assertThat(origin.request(jobs.get(2L).getReplyTo(), null, new byte[0], PATIENCE))
+                .isNotNull();
+        assertThat(run(_ -> {}, "--replicas=1", "--stream=QUIET").output())
+                .contains("QUIET > stuck: it waits for 1 acknowledgement", "QUIET works at the origin as before");
+        succeed("--replicas=1", "--allow-repeats");
 
         assertThat(bodies(fetch(target, "QUIET", "late", 2))).containsOnlyKeys(6L, 7L);
         Map<Long, String> acknowledged = orders.finish();

@@ -53,7 +53,7 @@ class RandomMoveWireTest {
         assertThat(failures).isEmpty();
     }
 
-    private record Worker(String policy, String acks, Set<Long> seen, NavigableMap<Long, Message> unacknowledged) {}
+    private record Worker(String policy, String acks, NavigableMap<Long, Message> unacknowledged) {}
 
     private static final class Trial {
         private final TestingAccount account;
@@ -189,7 +189,6 @@ class RandomMoveWireTest {
             }
             Map<Long, Message> messages = TestingAccount.fetch(account.origin, "S", name, 1 + random.nextInt(3));
             log.add(name + " gets " + messages.keySet());
-            worker.seen.addAll(messages.keySet());
             if (!worker.acks.equals("none")) {
                 worker.unacknowledged.putAll(messages);
             }
@@ -216,7 +215,7 @@ class RandomMoveWireTest {
                     "S",
                     logged(name),
                     logged(",'deliver_policy':'" + policy + "','ack_policy':'" + acks + "'" + start + filter));
-            workers.put(name, new Worker(policy, acks, new TreeSet<>(), new TreeMap<>()));
+            workers.put(name, new Worker(policy, acks, new TreeMap<>()));
         }
 
         private void remove(String name) {
@@ -268,9 +267,6 @@ class RandomMoveWireTest {
 
             assertThat(owed).as("owed to %s", info).isSubsetOf(offered);
             offered.removeAll(owed);
-            if (output.contains("acknowledgements above a consumer's ack floor")) {
-                offered.removeIf(sequence -> sequence > floor && worker.seen.contains(sequence));
-            }
             if (worker.policy.equals("last_per_subject") && output.contains("Superseded values may come too")) {
                 offered.removeIf(sequence -> sequence > floor);
             }

@@ -37,7 +37,7 @@ class SameDataWireTest {
 
     @BeforeAll
     static void start(@TempDir Path folder) {
-        servers = new TestingServers(folder, 20);
+        servers = new TestingServers(folder, 24);
     }
 
     @BeforeEach
@@ -151,6 +151,30 @@ class SameDataWireTest {
         assertOriginServes(run, "S > c: it is owed 3 messages at the origin and 1 at the target");
         account.move();
         assertThat(fetch(account.target, "S", "c", 9)).containsOnlyKeys(1L, 2L, 3L, 4L);
+    }
+
+    private void finishAllBut(String consumer, Long... unfinished) {
+        fetch(account.origin, "S", consumer, 6).forEach((sequence, message) -> {
+            if (!List.of(unfinished).contains(sequence)) {
+                account.ack(message);
+            }
+        });
+    }
+
+    @Test
+    void finishedJobsAboveTheAckFloorDoNotComeAgain() {
+        account.create("S", "");
+        account.declare("S", "all", "");
+        account.declare("S", "new", ",'deliver_policy':'new','filter_subject':'S.a'");
+        account.publish("S.a", "S.a", "S.b", "S.a", "S.a", "S.a");
+        finishAllBut("all", 2L, 5L);
+        finishAllBut("new", 1L);
+        account.publish("S.a");
+
+        account.move();
+
+        assertThat(fetch(account.target, "S", "all", 9)).containsOnlyKeys(2L, 5L, 7L);
+        assertThat(fetch(account.target, "S", "new", 9)).containsOnlyKeys(1L, 7L);
     }
 
     @Test

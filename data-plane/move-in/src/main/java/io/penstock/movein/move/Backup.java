@@ -3,11 +3,11 @@ package io.penstock.movein.move;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Message;
-import io.nats.client.Subscription;
 import io.penstock.movein.server.MoveException;
 import io.penstock.movein.server.Server;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
@@ -20,7 +20,6 @@ import java.util.Arrays;
  */
 final class Backup implements AutoCloseable {
     private static final int CHUNK_BYTES = 128 << 10;
-    private static final int NO_CONTENT = 204;
 
     /** The target verifies and loads the whole archive before it answers the last request. */
     private static final long LOADED_BYTES_PER_SECOND = 1 << 20;
@@ -39,32 +38,9 @@ final class Backup implements AutoCloseable {
     }
 
     void take(Server origin) throws IOException {
-        Subscription chunks = origin.nats().subscribe(origin.nats().createInbox());
-        chunks.setPendingLimits(0, 0);
-        try {
-            String request = "STREAM.SNAPSHOT." + name;
-            ObjectNode body = Server.object().put("deliver_subject", chunks.getSubject());
-            // Not repeated: a second backup would be sent to the same subject.
-            state = ask(origin, request, "$JS.API." + request, Server.bytes(body), origin.timeout())
-                    .path("state");
-            Message chunk = chunks.nextMessage(origin.timeout());
-            for (; chunk != null && chunk.getData().length > 0; chunk = chunks.nextMessage(origin.timeout())) {
-                for (ByteBuffer bytes = ByteBuffer.wrap(chunk.getData()); bytes.hasRemaining(); ) {
-                    file.write(bytes);
-                }
-                if (chunk.getReplyTo() != null) {
-                    origin.nats().publish(chunk.getReplyTo(), null);
-                }
-            }
-            if (chunk == null || (chunk.isStatusMessage() && chunk.getStatus().getCode() != NO_CONTENT)) {
-                throw new MoveException(name + ": the origin did not finish the backup: "
-                        + (chunk == null ? "no data" : chunk.getStatus().getMessageWithCode()));
-            }
-            chunks.unsubscribe();
-        } catch (IllegalStateException e) {
-            throw new MoveException(name + ": the connection to the origin broke during the backup", e);
-        } catch (InterruptedException e) {
-            throw MoveException.interrupted(e);
+        try (BackupInput in = new BackupInput(origin, name)) {
+            state = in.begin();
+            in.transferTo(Channels.newOutputStream(file));
         }
     }
 
@@ -102,7 +78,7 @@ final class Backup implements AutoCloseable {
         ask(target, "STREAM.RESTORE." + name, subject, new byte[0], patience);
     }
 
-    private static JsonNode ask(Server server, String request, String subject, byte[] body, Duration patience) {
+    static JsonNode ask(Server server, String request, String subject, byte[] body, Duration patience) {
         Message answer = server.request(subject, null, body, patience);
         if (answer == null) {
             throw new MoveException("the " + server.role() + " does not answer " + request);

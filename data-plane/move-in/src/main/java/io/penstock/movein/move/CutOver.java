@@ -19,9 +19,16 @@ public final class CutOver {
     /**
      * @param settle how long workers get to finish their messages
      * @param pausesConsumers whether the origin can pause them
+     * @param allowsRepeats whether to go on although finished messages come again
      */
     public record Setting(
-            Server origin, Server target, Link link, Duration settle, boolean pausesConsumers, Consumer<String> say) {}
+            Server origin,
+            Server target,
+            Link link,
+            Duration settle,
+            boolean pausesConsumers,
+            boolean allowsRepeats,
+            Consumer<String> say) {}
 
     private final Setting setting;
     private final List<HandOver> streams;
@@ -58,6 +65,7 @@ public final class CutOver {
             if (!waiting.isEmpty() && !setting.link.await(setting.target.timeout())) {
                 throw new MoveException("the link is down");
             }
+            waiting.forEach(HandOver::findUnfinished);
             waiting.forEach(HandOver::closeIn);
             waiting.forEach(HandOver::stopWrites);
             waiting.forEach(HandOver::completeCopy);

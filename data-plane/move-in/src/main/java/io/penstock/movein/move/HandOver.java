@@ -28,6 +28,7 @@ final class HandOver {
     private final StreamMove move;
     private final String name;
     private final OriginStream origin;
+    private final UnfinishedJobs unfinished;
     private final TargetConsumers consumers;
 
     /** Null if the stream moves by backup, or the target has taken over. */
@@ -48,7 +49,8 @@ final class HandOver {
         this.name = move.name();
         this.mirror = mirror;
         this.origin = new OriginStream(setting.origin(), name, move.isQueue());
-        this.consumers = new TargetConsumers(target, name, setting.say());
+        this.unfinished = new UnfinishedJobs(setting.origin(), name);
+        this.consumers = new TargetConsumers(target, name, unfinished::of, setting.say());
     }
 
     String name() {
@@ -73,6 +75,23 @@ final class HandOver {
                 && setting.pausesConsumers()
                 && origin.pauseConsumers(setting.settle(), move.isQueue())) {
             say("consumers paused at the origin");
+        }
+    }
+
+    /** Reads a backup, where one is needed, before the writes stop. */
+    void findUnfinished() {
+        if (!move.isWithoutWrites()) {
+            findUnfinished(origin.consumers());
+        }
+    }
+
+    private void findUnfinished(List<JsonNode> atOrigin) {
+        // A work queue has deleted its finished jobs.
+        if (!move.origin().at("/config/retention").asText().equals("workqueue")) {
+            unfinished.read(atOrigin);
+            if (!setting.allowsRepeats()) {
+                unfinished.requireKnown(atOrigin);
+            }
         }
     }
 
@@ -116,6 +135,7 @@ final class HandOver {
         }
         List<JsonNode> atOrigin = origin.consumers();
         if (mirror != null) {
+            findUnfinished(atOrigin);
             consumers.place(atOrigin);
         } else {
             consumers.deleteUnmoved(move.isQueue());
@@ -200,6 +220,7 @@ final class HandOver {
         if (move.stage() != StreamMove.Stage.MOVED) {
             List<JsonNode> atOrigin = origin.consumers();
             if (move.method() == StreamMove.Method.MIRROR && !move.awaitsCutOver()) {
+                unfinished.read(atOrigin);
                 consumers.place(atOrigin);
             }
             consumers.resume(atOrigin);

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A stream's consumers at the target. Each stays paused until the target takes the writes, which tells a later run what is left.
@@ -24,13 +25,16 @@ import java.util.function.Consumer;
 final class TargetConsumers {
     private final Server target;
     private final String stream;
+    private final Function<JsonNode, List<Long>> unfinished;
     private final Consumer<String> say;
     private final Map<String, ConsumerMove> placed = new HashMap<>();
     private final Map<Search, Long> starts = new HashMap<>();
 
     private record Search(List<String> filters, long floor, Instant created, boolean perSubject) {}
 
-    TargetConsumers(Server target, String stream, Consumer<String> say) {
+    /** @param unfinished gives a consumer's pending messages, or none if it is to go on behind its ack floor */
+    TargetConsumers(Server target, String stream, Function<JsonNode, List<Long>> unfinished, Consumer<String> say) {
+        this.unfinished = unfinished;
         this.target = target;
         this.stream = stream;
         this.say = say;
@@ -50,6 +54,7 @@ final class TargetConsumers {
             JsonNode there = existing.get(name);
             if (there == null || Marks.isHeld(there)) {
                 place(name, consumer, there != null, copy);
+                passFinished(name, consumer, copy);
             }
         });
     }
@@ -75,6 +80,24 @@ final class TargetConsumers {
             if (ConsumerMove.startsEarly(consumer)) {
                 create(name, ConsumerMove.startingAt(move.config().deepCopy(), move.resetTo()), true);
             }
+        }
+    }
+
+    private void passFinished(String name, JsonNode consumer, JsonNode copy) {
+        List<Long> jobs = unfinished.apply(consumer);
+        long delivered = consumer.at("/delivered/stream_seq").asLong();
+        if (jobs.isEmpty() || delivered > copy.at("/state/last_seq").asLong()) {
+            return;
+        }
+        ObjectNode body = Server.object().put("seq", delivered + 1);
+        jobs.forEach(body.putArray("unfinished")::add);
+        try {
+            request("RESET", name, body);
+        } catch (RefusedException e) {
+            if (!e.is(JsError.CONSUMER_INVALID_RESET)) {
+                throw e;
+            }
+            say.accept(stream + " > " + name + ": it goes on behind its ack floor: " + e.description());
         }
     }
 

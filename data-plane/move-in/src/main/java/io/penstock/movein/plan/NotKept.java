@@ -33,10 +33,7 @@ public final class NotKept {
             add(name, "the headers Nats-Expected-* and Nats-Batch-* of stored messages.");
         }
         if (!move.consumers().isEmpty() && (mirrored || origin.clustered())) {
-            add(
-                    name,
-                    "delivery counts, nak delays and acknowledgements above a consumer's ack floor. Messages above"
-                            + " the floor come again, also those that have used up max_deliver.");
+            add(name, "delivery counts, nak delays and deadlines of unfinished messages.");
         }
         if (!move.consumers().isEmpty() && !mirrored && origin.clustered()) {
             add(
