@@ -157,7 +157,7 @@ export function RestoreDialog({ snapshot, onClose }: Props) {
             checked={keep}
             onChange={(on) => form.setFieldValue('keep', on)}
             text="Keep all settings, to replace a lost stream"
-            help="Otherwise it gets no age or size limit, mirror, sources, republishing or schedules."
+            help="Otherwise it gets no age or size limit, mirror, sources, republishing or schedules. Beside its original, push consumers are paused and dead letters are off."
           />
         </>
       )}

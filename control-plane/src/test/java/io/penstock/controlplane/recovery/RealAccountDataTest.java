@@ -175,7 +175,7 @@ class RealAccountDataTest extends PlanTest {
         assertThat(report.has("status")).as("%s", report).isFalse();
         List<String> names = report.findValuesAsText("name");
         assertThat(names)
-                .containsExactly("COPY", "CACHE", "JOBS", "KV_settings", "OBJ_files", "ORDERS", "SEALED", "ALL");
+                .containsExactly("COPY", "ORDERS", "JOBS", "ALL", "CACHE", "KV_settings", "OBJ_files", "SEALED");
         for (String name : names) {
             JsonNode imported = info(fresh, name);
             ((ObjectNode) imported.at("/config/metadata")).remove("penstock.restored_from");

@@ -119,6 +119,30 @@ class RealSnapshotsTest extends ApiTest {
     }
 
     @Test
+    void aCopyBesideItsStreamSendsNothingToTheWorkers() {
+        api.post(streams, Map.of("name", "DEAD"));
+        client.ask("$JS.API.CONSUMER.CREATE.ORDERS.push", """
+                {"stream_name": "ORDERS", "config": {"durable_name": "push", "ack_policy": "explicit",
+                 "deliver_subject": "workers", "metadata": {"penstock.dead_letter_subject": "DEAD"}}}""");
+        String snapshot = snapshots + "/"
+                + api.post(snapshots, Map.of("stream", "ORDERS")).text("id");
+        until(api, snapshot, "state", "ready");
+
+        api.post(snapshot + "/actions/restore", Map.of("name", "COPY"));
+        until(api, snapshot, "restore.state", "done");
+        api.delete(streams + "/ORDERS?permanent=true", "If-Match", "*");
+        api.post(snapshot + "/actions/restore", Map.of("name", "RENAMED", "keep_settings", true));
+        until(api, snapshot, "restore.state", "done");
+
+        JsonNode quiet = client.ask("$JS.API.CONSUMER.INFO.COPY.push", "");
+        assertThat(quiet.path("paused").asBoolean()).isTrue();
+        assertThat(quiet.toString()).doesNotContain("dead_letter_subject");
+        JsonNode working = client.ask("$JS.API.CONSUMER.INFO.RENAMED.push", "");
+        assertThat(working.path("paused").asBoolean()).isFalse();
+        assertThat(working.toString()).contains("dead_letter_subject");
+    }
+
+    @Test
     void aStreamThatReservesMostOfItsAccountIsRestoredBesideItself() {
         api.patch(tenant.accountPath(), Map.of("limits", Map.of("jetstream", Map.of("storage_bytes", 20_000_000))));
         until(api, tenant.accountPath(), "sync.state", "synced");

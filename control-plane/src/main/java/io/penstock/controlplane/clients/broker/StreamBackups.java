@@ -22,14 +22,16 @@ public interface StreamBackups {
      *
      * @param connectors their ids
      * @param copies the mirrors and sources of the archive's stream
+     * @param beside whether it stands beside that stream, so that its consumers must send nothing
      * @param uploaded whether a tenant has brought the archive, so that the broker bounds its lists
      */
     record Readers(
             List<String> connectors,
             boolean copies,
+            boolean beside,
             @JsonIgnore boolean uploaded) {
         public Readers(List<String> connectors, boolean copies) {
-            this(connectors, copies, false);
+            this(connectors, copies, false, false);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.accountdata;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -29,6 +30,7 @@ import jakarta.ws.rs.QueryParam;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** All streams and buckets of an account as one file. */
 @Path("/v1/accounts/{account}/data")
@@ -128,7 +130,7 @@ public class AccountDataResource {
             @PathParam("account") String account,
             @QueryParam("streams") @Doc(STREAMS) String only,
             @QueryParam("except") @Doc(EXCEPT) String except) {
-        ExportPlan plan = plan(access.require(account).orgId(), account, Selection.of(only, except));
+        ExportPlan plan = plan(access.require(account).orgId(), account, Selection.of(only, except), _ -> List.of());
         List<ExportPlan.Part> parts = plan.parts();
         return new AccountDataSummary(
                 parts.size(),
@@ -157,7 +159,8 @@ public class AccountDataResource {
             @QueryParam("except") @Doc(EXCEPT) String except) {
         String org = access.require(account).orgId();
         slots.runInTurn(Slots.Kind.ACCOUNT_DATA, org, Transfer.of(routing), () -> {
-            ExportPlan plan = plan(org, account, Selection.of(only, except));
+            ExportPlan plan =
+                    plan(org, account, Selection.of(only, except), stream -> exports.consumers(account, stream));
             var _ = checkAllowance(account, plan);
             exports.send(org, account, plan, routing);
         });
@@ -168,10 +171,11 @@ public class AccountDataResource {
         return allowance.check(access.require(account).orgId(), plan.bytes(), disconnected);
     }
 
-    private ExportPlan plan(String org, String account, Selection selection) {
+    private ExportPlan plan(
+            String org, String account, Selection selection, Function<String, List<JsonNode>> consumers) {
         // The plan's refusals name streams.
         access.require(account, (scope, _) -> DataRights.requireRead(scope, List.of()));
-        ExportPlan plan = new ExportPlan(streams.inventory(org, account), selection);
+        ExportPlan plan = new ExportPlan(streams.inventory(org, account), selection, consumers);
         access.require(account, (scope, _) -> DataRights.requireRead(scope, plan.entries()));
         return plan;
     }

@@ -1,6 +1,9 @@
 package io.penstock.controlplane.recovery.accountdata;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamBackups;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.audit.Audit;
@@ -37,6 +40,7 @@ class AccountExports {
     private final AccountAccess access;
     private final StreamAccess streams;
     private final StreamBackups backups;
+    private final JetStream jetStream;
     private final Caller caller;
     private final Audit audit;
     private final Clock clock;
@@ -45,15 +49,24 @@ class AccountExports {
             AccountAccess access,
             StreamAccess streams,
             StreamBackups backups,
+            JetStream jetStream,
             Caller caller,
             Audit audit,
             Clock clock) {
         this.access = access;
         this.streams = streams;
         this.backups = backups;
+        this.jetStream = jetStream;
         this.caller = caller;
         this.audit = audit;
         this.clock = clock;
+    }
+
+    /** The infos of a stream's consumers; none if it is gone. */
+    List<JsonNode> consumers(String account, String stream) {
+        return JetStream.ifThere(() -> jetStream.consumers(account, stream)).orElse(List.of()).stream()
+                .<JsonNode>map(ConsumerInfo::json)
+                .toList();
     }
 
     /** Once the answer has begun, a failure can only cut it. The audit log then has the reason. */

@@ -147,7 +147,8 @@ class AccountImports {
         // A copy names its consumer after its account. In another account, the old consumer would keep messages
         // forever.
         boolean copied = entry.copied() && file.manifest().account().equals(account);
-        StreamBackups.Readers readers = new StreamBackups.Readers(own, copied, true);
+        StreamBackups.Readers readers =
+                new StreamBackups.Readers(own, copied, /* beside= */ false, /* uploaded= */ true);
         // The node waits only 5 s for the first piece.
         byte[] piece = file.piece();
         try (StreamBackups.Restore restore =

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.accountdata;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamInfo;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -37,6 +39,11 @@ final class ExportPlan {
 
     /** Refuses a selection that cannot be exported whole now. */
     ExportPlan(Inventory inventory, Selection selection) {
+        this(inventory, selection, _ -> List.of());
+    }
+
+    /** @param consumers gives the infos of a stream's consumers, whose dead letters bear on the order */
+    ExportPlan(Inventory inventory, Selection selection, Function<String, List<JsonNode>> consumers) {
         List<StreamInfo> all = inventory.living().stream()
                 .map(Found::info)
                 .sorted(Comparator.comparing(StreamInfo::name))
@@ -62,7 +69,7 @@ final class ExportPlan {
                 .toList();
         requireAnswers(inventory, selection, chosen);
         selection.requireFoundIn(exportable.stream().map(StreamInfo::firstName).toList());
-        place(chosen);
+        place(chosen, consumers);
     }
 
     private static boolean servesClients(StreamInfo info) {
@@ -100,7 +107,7 @@ final class ExportPlan {
         }
     }
 
-    private void place(List<StreamInfo> chosen) {
+    private void place(List<StreamInfo> chosen, Function<String, List<JsonNode>> consumers) {
         if (chosen.size() > Manifest.MAX_STREAMS) {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
@@ -114,16 +121,19 @@ final class ExportPlan {
                 .collect(Collectors.toSet());
         Set<String> names = new HashSet<>();
         Set<String> folders = new HashSet<>();
-        CopyOrder.of(chosen.stream().map(StreamInfo::json).toList()).forEach(json -> {
-            StreamInfo info = new StreamInfo(json);
-            String name = info.firstName();
-            if (!names.add(name) || !info.namesakes().isEmpty()) {
-                throw ProblemException.of(
-                        ErrorCode.STATE_CONFLICT,
-                        "Two streams have the name " + name + ". Delete one, or leave both out with ?except=.");
-            }
-            parts.add(new Part(info, new Manifest.Entry(name, folder(name, folders), copied.contains(name))));
-        });
+        List<JsonNode> infos = chosen.stream().map(StreamInfo::json).toList();
+        new CopyOrder(infos, json -> consumers.apply(new StreamInfo(json).name()))
+                .all()
+                .forEach(json -> {
+                    StreamInfo info = new StreamInfo(json);
+                    String name = info.firstName();
+                    if (!names.add(name) || !info.namesakes().isEmpty()) {
+                        throw ProblemException.of(
+                                ErrorCode.STATE_CONFLICT,
+                                "Two streams have the name " + name + ". Delete one, or leave both out with ?except=.");
+                    }
+                    parts.add(new Part(info, new Manifest.Entry(name, folder(name, folders), copied.contains(name))));
+                });
     }
 
     /** Some file systems ignore case or refuse characters. No stream has a dot in its name. */

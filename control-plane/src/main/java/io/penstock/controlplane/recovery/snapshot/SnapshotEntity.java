@@ -1,6 +1,7 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
@@ -76,10 +77,13 @@ class SnapshotEntity {
         return new SnapshotStorage.Secrets(dataKey, digest);
     }
 
-    /** Who reads a stream that is restored under this name, given its connectors. */
-    StreamBackups.Readers readers(String name, List<String> connectors) {
-        return new StreamBackups.Readers(
-                connectors, name.equals(stream) || name.equals(FailoverMetadata.firstName(parse(config))));
+    /** Who reads a stream that is restored under this name and on these subjects, given its connectors. */
+    StreamBackups.Readers readers(String name, JsonNode subjects, List<String> connectors) {
+        ObjectNode taken = parse(config);
+        boolean ownName = name.equals(stream) || name.equals(FailoverMetadata.firstName(taken));
+        // The original cannot have its subjects any more.
+        boolean ownSubjects = !subjects.isEmpty() && subjects.equals(taken.path("subjects"));
+        return new StreamBackups.Readers(connectors, ownName, !ownName && !ownSubjects, /* uploaded= */ false);
     }
 
     long consumersKeptFor(StreamBackups.Readers readers) {

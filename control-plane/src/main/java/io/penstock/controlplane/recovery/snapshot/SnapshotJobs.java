@@ -254,8 +254,10 @@ class SnapshotJobs implements DueHandler {
     private Ending restore(SnapshotEntity job, AtomicLong progress) {
         ObjectNode config = SnapshotEntity.parse(job.restoreConfig);
         String name = config.path("name").asText();
-        StreamBackups.Readers readers =
-                job.readers(name, tenancy.runAs(job.orgId, scope -> connectors.idsOf(scope, job.accountId, name)));
+        StreamBackups.Readers readers = job.readers(
+                name,
+                config.path("subjects"),
+                tenancy.runAs(job.orgId, scope -> connectors.idsOf(scope, job.accountId, name)));
         storage.restore(job.place(), config, readers, job.secrets(), progress::set);
         opened.fire(new StreamOpened(job.accountId, name, true));
         return (_, row) -> {

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.command.DryRun;
@@ -78,7 +79,8 @@ class Snapshots {
     }
 
     DryRun planRestore(Scope scope, SnapshotEntity row, String name) {
-        long consumers = row.consumersKeptFor(row.readers(name, connectors.idsOf(scope, row.accountId, name)));
+        long consumers = row.consumersKeptFor(
+                row.readers(name, MissingNode.getInstance(), connectors.idsOf(scope, row.accountId, name)));
         Map<String, Object> affected = Map.of("messages", Long.toString(row.messages), "consumers", consumers);
         return row.connectorIds == null && consumers > 0
                 ? DryRun.action(

@@ -122,6 +122,18 @@ final class Link implements AutoCloseable {
         }
     }
 
+    List<JsonNode> consumers(String stream) throws IOException {
+        List<JsonNode> all = new ArrayList<>();
+        while (true) {
+            JsonNode page = api("CONSUMER.LIST." + stream, Json.object().put("offset", all.size()));
+            page.path("consumers").forEach(all::add);
+            if (page.path("consumers").isEmpty()
+                    || all.size() >= page.path("total").asInt()) {
+                return all;
+            }
+        }
+    }
+
     @Override
     public void close() {
         Connection open = connection;

@@ -15,13 +15,16 @@ import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.snapshot.CopyOrder;
 import io.penstock.support.snapshot.SnapshotReceiver;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /** Copies all streams into a backup. A stream that fails is noted as missing, and the others go on. */
 public final class StreamBackup {
@@ -64,7 +67,10 @@ public final class StreamBackup {
         }
     }
 
-    private interface Pass {
+    /** A stream as its region has listed it. */
+    private record Listed(Place place, Link link) {}
+
+    private interface Review {
         void run(Place place, Link link, List<JsonNode> infos) throws IOException;
     }
 
@@ -74,7 +80,7 @@ public final class StreamBackup {
         this.workers = workers;
     }
 
-    /** The mirrors of all accounts come first, since an origin may belong to another account or region. */
+    /** The mirrors of other accounts' streams come first. Each account then follows its {@link CopyOrder}, across regions. */
     public void copy(List<String> accounts) throws IOException {
         for (Region region : nodes.regions()) {
             if (region.connected()) {
@@ -83,11 +89,8 @@ public final class StreamBackup {
                 regionsAway.add("all streams in " + region.name() + ": account-service reaches none of its nodes");
             }
         }
-        pass("Copying mirrors", (place, link, infos) -> {
-            place.empty = infos.isEmpty();
-            copyNew(place, link, infos.stream().filter(CopyOrder::isMirror).toList());
-        });
-        pass("Copying streams", this::copyNew);
+        pass("Copying mirrors", (place, _, infos) -> place.empty = infos.isEmpty(), /* all= */ false);
+        pass("Copying streams", (_, _, _) -> {}, /* all= */ true);
     }
 
     /**
@@ -97,47 +100,91 @@ public final class StreamBackup {
     public void catchUp() throws IOException {
         // An account that was empty may have its first stream by now.
         places.forEach(place -> place.empty = false);
-        pass("Looking for streams that changed meanwhile", (place, link, infos) -> {
-            Map<String, JsonNode> now = new HashMap<>();
-            infos.forEach(info -> now.put(name(info), info));
-            for (Copied before : List.copyOf(place.copied.values())) {
-                String name = before.copy().name();
-                // A deletion between two pages of a list hides another stream, so absence is confirmed.
-                Optional<JsonNode> info = now.containsKey(name) || place.failed.containsKey(name)
-                        ? Optional.ofNullable(now.get(name))
-                        : link.retrying(() -> link.info(name));
-                if (info.isPresent() && created(info.get()).equals(before.copy().created())) {
-                    ObjectNode config = StreamPart.configOf(info.get());
-                    boolean changed = !hash(config).equals(before.configHash());
-                    if (changed && config.path("sealed").asBoolean()) {
-                        // A sealed stream claims to be whole, so it is copied again.
-                        place.copied.remove(name);
-                    } else if (changed) {
-                        place.copied.put(name, new Copied(before.copy().withConfig(config), before.configHash()));
-                    }
-                } else if (!place.failed.containsKey(name)) {
+        pass("Looking for streams that changed meanwhile", StreamBackup::noteChanges, /* all= */ true);
+    }
+
+    private static void noteChanges(Place place, Link link, List<JsonNode> infos) throws IOException {
+        Map<String, JsonNode> now = new HashMap<>();
+        infos.forEach(info -> now.put(name(info), info));
+        for (Copied before : List.copyOf(place.copied.values())) {
+            String name = before.copy().name();
+            // A deletion between two pages of a list hides another stream, so absence is confirmed.
+            Optional<JsonNode> info = now.containsKey(name) || place.failed.containsKey(name)
+                    ? Optional.ofNullable(now.get(name))
+                    : link.retrying(() -> link.info(name));
+            if (info.isPresent() && created(info.get()).equals(before.copy().created())) {
+                ObjectNode config = StreamPart.configOf(info.get());
+                boolean changed = !hash(config).equals(before.configHash());
+                if (changed && config.path("sealed").asBoolean()) {
+                    // A sealed stream claims to be whole, so it is copied again.
                     place.copied.remove(name);
+                } else if (changed) {
+                    place.copied.put(name, new Copied(before.copy().withConfig(config), before.configHash()));
                 }
+            } else if (!place.failed.containsKey(name)) {
+                place.copied.remove(name);
             }
-            copyNew(place, link, infos);
+        }
+    }
+
+    /** @param all whether to copy every stream that is not copied yet, or only the mirrors of other accounts' streams */
+    private void pass(String phase, Review review, boolean all) throws IOException {
+        Map<String, List<Place>> open = places.stream()
+                .filter(place -> !place.empty && place.unlisted == null)
+                .collect(Collectors.groupingBy(place -> place.account, LinkedHashMap::new, Collectors.toList()));
+        workers.each(phase, open.values(), account -> {
+            List<Link> links = new ArrayList<>();
+            List<JsonNode> infos = new ArrayList<>();
+            Map<JsonNode, Listed> where = new IdentityHashMap<>();
+            try {
+                for (Place place : account) {
+                    Link link = nodes.link(place.account, place.region);
+                    links.add(link);
+                    for (JsonNode info : listNew(place, link, review)) {
+                        infos.add(info);
+                        where.put(info, new Listed(place, link));
+                    }
+                }
+                CopyOrder order = new CopyOrder(infos, info -> all ? consumers(where.get(info), info) : List.of());
+                for (JsonNode info : all ? order.all() : order.externalMirrors()) {
+                    copyNew(where.get(info).place, where.get(info).link, info);
+                }
+            } catch (UncheckedIOException e) {
+                throw e.getCause();
+            } catch (AccountGoneException e) {
+                for (Place place : account) {
+                    place.copied.clear();
+                    place.failed.clear();
+                    place.empty = true;
+                }
+            } finally {
+                links.forEach(Link::close);
+            }
         });
     }
 
-    private void pass(String phase, Pass pass) throws IOException {
-        List<Place> open = places.stream()
-                .filter(place -> !place.empty && place.unlisted == null)
-                .toList();
-        workers.each(phase, open, place -> {
-            try (Link link = nodes.link(place.account, place.region)) {
-                pass.run(place, link, list(place, link));
-            } catch (BrokerException e) {
-                place.unlisted = e.getMessage();
-            } catch (AccountGoneException e) {
-                place.copied.clear();
-                place.failed.clear();
-                place.empty = true;
-            }
-        });
+    private static List<JsonNode> listNew(Place place, Link link, Review review) throws IOException {
+        try {
+            List<JsonNode> infos = list(place, link);
+            review.run(place, link, infos);
+            return infos.stream()
+                    .filter(info -> !place.copied.containsKey(name(info)) && !place.failed.containsKey(name(info)))
+                    .toList();
+        } catch (BrokerException e) {
+            place.unlisted = e.getMessage();
+            return List.of();
+        }
+    }
+
+    /** A stream that does not answer has none; its copy then reports the failure. */
+    private static List<JsonNode> consumers(Listed listed, JsonNode info) {
+        try {
+            return listed.link.retrying(() -> listed.link.consumers(name(info)));
+        } catch (BrokerException _) {
+            return List.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static List<JsonNode> list(Place place, Link link) throws IOException {
@@ -158,21 +205,19 @@ public final class StreamBackup {
         return infos;
     }
 
-    private void copyNew(Place place, Link link, List<JsonNode> infos) throws IOException {
-        for (JsonNode info : CopyOrder.of(infos)) {
-            String name = name(info);
-            if (place.copied.containsKey(name) || place.failed.containsKey(name)) {
-                continue;
-            }
-            String part = "stream-%06d".formatted(parts.incrementAndGet());
-            try {
-                place.copied.put(name, link.retrying(() -> copyInTurn(place, link, info, part)));
-            } catch (TooLargeException e) {
+    private void copyNew(Place place, Link link, JsonNode info) throws IOException {
+        String name = name(info);
+        if (place.copied.containsKey(name)) {
+            return;
+        }
+        String part = "stream-%06d".formatted(parts.incrementAndGet());
+        try {
+            place.copied.put(name, link.retrying(() -> copyInTurn(place, link, info, part)));
+        } catch (TooLargeException e) {
+            place.failed.put(name, e.getMessage());
+        } catch (BrokerException e) {
+            if (e.code() != BrokerException.NO_STREAM) {
                 place.failed.put(name, e.getMessage());
-            } catch (BrokerException e) {
-                if (e.code() != BrokerException.NO_STREAM) {
-                    place.failed.put(name, e.getMessage());
-                }
             }
         }
     }

@@ -140,6 +140,19 @@ class StreamCopiesWireTest {
     }
 
     @Test
+    void copiesAQueueBeforeItsMirrorAndItsDeadLetters() throws IOException {
+        stream("CREATE", "A_DEAD", "");
+        stream("CREATE", "Q", ",'retention':'workqueue'");
+        link.api(
+                "CONSUMER.CREATE.Q.c",
+                json("{'stream_name':'Q','config':{'durable_name':'c','ack_policy':'explicit',"
+                        + "'metadata':{'penstock.dead_letter_subject':'A_DEAD'}}}"));
+        stream("CREATE", "B_MIRROR", ",'mirror':{'name':'Q'}");
+
+        assertThat(copy(nodes).copies()).extracting(StreamCopy::name).containsExactly("Q", "A_DEAD", "B_MIRROR");
+    }
+
+    @Test
     void namesAStreamThatExistsAndDoesNotOverwriteIt() throws IOException {
         stream("CREATE", "KEPT", "");
         stream("CREATE", "LOST", "");
