@@ -43,7 +43,7 @@ final class EarlierCopies {
     boolean has(String identity, long sequence, long time, String subject) {
         for (int i = 0; i < copies.length && time <= latestTime; i++) {
             SourcePosition last = copies[i].position;
-            boolean passed = last.sequence() > 0 && last.identity().equals(identity)
+            boolean passed = (last.sequence() > 0 && last.identity().equals(identity))
                     ? sequence <= last.sequence() && time <= last.time()
                     : time <= last.time();
             if (passed && copies[i].filter.matches(subject)) {

@@ -135,7 +135,7 @@ public final class StreamBackup {
         workers.each(phase, open.values(), account -> {
             List<Link> links = new ArrayList<>();
             List<JsonNode> infos = new ArrayList<>();
-            Map<JsonNode, Listed> where = new IdentityHashMap<>();
+            IdentityHashMap<JsonNode, Listed> where = new IdentityHashMap<>();
             try {
                 for (Place place : account) {
                     Link link = nodes.link(place.account, place.region);

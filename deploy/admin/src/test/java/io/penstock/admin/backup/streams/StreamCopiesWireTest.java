@@ -4,6 +4,7 @@ import static io.penstock.admin.TestingHttpService.json;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.admin.backup.archive.Backup;
@@ -65,7 +66,11 @@ class StreamCopiesWireTest {
     void connect(@TempDir Path folder) throws IOException {
         nodes = nodes(true);
         link = nodes.link("a", nodes.regions().getFirst());
-        backup = new Catalog(new FolderStore(folder), List.of(new BackupKey("key", "A".repeat(43) + "=")), _ -> {})
+        backup = begin(folder);
+    }
+
+    private static Backup begin(Path folder) throws IOException {
+        return new Catalog(new FolderStore(folder), List.of(new BackupKey("key", "A".repeat(43) + "=")), _ -> {})
                 .begin(Instant.EPOCH, "OPERATOR");
     }
 
@@ -150,6 +155,27 @@ class StreamCopiesWireTest {
         stream("CREATE", "B_MIRROR", ",'mirror':{'name':'Q'}");
 
         assertThat(copy(nodes).copies()).extracting(StreamCopy::name).containsExactly("Q", "A_DEAD", "B_MIRROR");
+    }
+
+    @Test
+    void jobsThatReachAMirrorDuringTheBackupAreRestoredAndItGoesOn(@TempDir Path folder) throws IOException {
+        stream("CREATE", "Q", ",'retention':'workqueue'");
+        publish("Q");
+        List<StreamCopy> queue = copy(nodes).copies();
+        Backup early = backup;
+        stream("CREATE", "M", ",'mirror':{'name':'Q'}");
+        publish("Q", "Q");
+        await().until(() -> at("M", "/state/messages").equals("3"));
+        backup = begin(folder);
+        List<StreamCopy> mirror = List.of(copy(nodes).copies().getLast());
+        deleteAll();
+
+        new StreamRestore(nodes, early, queue, workers).restore(/* survivors= */ false);
+        restore(mirror);
+
+        await().until(() -> at("Q", "/state/last_seq").equals("3"));
+        publish("Q");
+        await().until(() -> at("M", "/state/messages").equals("4"));
     }
 
     @Test
