@@ -264,7 +264,7 @@ abstract class NodeChecks {
     }
 
     @Test
-    void anOlderTokenPushedAgainIsReplacedByTheLatest() throws Exception {
+    void anOlderTokenPushedAgainIsRefused() throws Exception {
         createAccountWithWorkers();
         Answer issued = issue("worker", "w1");
         String publicKey = controlPlane.get("/accounts/" + account).text("public_key");
@@ -274,7 +274,7 @@ abstract class NodeChecks {
                 Map.of("user_public_key", issued.text("user_public_key"), "reason", "leak"));
         String current = awaitOther(resolverFile(publicKey), old);
         NodeClaims.Outcome pushed = system.all().getFirst().push(old);
-        assertThat(pushed.complete()).as(pushed.toString()).isTrue();
+        assertThat(pushed.errors()).isNotEmpty().allMatch(error -> error.contains("older than the stored jwt"));
         await().atMost(LIMIT)
                 .untilAsserted(() ->
                         assertThat(system.all().getFirst().lookup(publicKey)).containsExactly(current));
