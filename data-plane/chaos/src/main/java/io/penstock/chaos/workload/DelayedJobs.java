@@ -66,7 +66,7 @@ public final class DelayedJobs {
         worker.start();
     }
 
-    /** Jobs are due within 8 s. A cancellation follows its job by about half of that. */
+    /** Jobs are due within 8 s. A cancellation follows its job by 1 to 37 rounds, so some come too late. */
     private void publish(Connection nats, int round) {
         String name = "job" + round;
         Instant due = Instant.now().plusMillis(round * 733L % 8_000);
@@ -76,7 +76,7 @@ public final class DelayedJobs {
             jobs.put(name, new Job(due, Outcome.SCHEDULED));
         }
         if (round % 4 == 0) {
-            cancel(nats, "job" + (round - 40));
+            cancel(nats, "job" + (round - 1 - round % 40));
         }
     }
 
