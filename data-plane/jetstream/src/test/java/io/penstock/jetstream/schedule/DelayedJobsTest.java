@@ -106,6 +106,21 @@ class DelayedJobsTest {
     }
 
     @Test
+    void aWidenedFilterDoesNotBringTheSchedulesBehindIt() {
+        stream("'retention':'workqueue'");
+        consumer("W", "jobs.run");
+        delay("later", 60);
+        node.publish("jobs.other", "earlier");
+        node.publish("jobs.run", "now");
+        assertThat(work("W")).containsExactly("now");
+        consumer("W", "jobs.>");
+        assertThat(pending("W")).isOne();
+        assertThat(work("W")).containsExactly("earlier");
+        node.loop.advance(61 * SECOND);
+        assertThat(work("W")).containsExactly("later");
+    }
+
+    @Test
     void readersOfALimitsStreamStillGetItsSchedules() {
         stream("'retention':'limits'");
         consumer("AUDIT", "jobs.later.*");
