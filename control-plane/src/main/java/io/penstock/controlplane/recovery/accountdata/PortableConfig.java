@@ -18,7 +18,7 @@ final class PortableConfig {
     static ObjectNode of(JsonNode config, String name) {
         ObjectNode out = config.<ObjectNode>deepCopy().put("name", name);
         ObjectNode metadata = out.get("metadata") instanceof ObjectNode given ? given : out.putObject("metadata");
-        metadata.properties().removeIf(entry -> entry.getKey().startsWith("_nats."));
+        metadata.properties().removeIf(entry -> StreamInfo.isNoteOfPlace(entry.getKey()));
         metadata.remove(FailoverMetadata.INTERNAL).remove(MARKS);
         return out;
     }

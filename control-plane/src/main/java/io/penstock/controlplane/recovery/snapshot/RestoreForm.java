@@ -82,7 +82,7 @@ final class RestoreForm {
             config.put("max_bytes", form.maxBytes());
         }
         ObjectNode metadata = config.withObjectProperty("metadata").put(StreamInfo.RESTORED_FROM, snapshot);
-        metadata.properties().removeIf(entry -> entry.getKey().startsWith("_nats."));
+        metadata.properties().removeIf(entry -> StreamInfo.isNoteOfPlace(entry.getKey()));
         metadata.remove(FailoverMetadata.INTERNAL).remove(FailoverMetadata.ENABLED);
         return config;
     }

@@ -62,6 +62,15 @@ class ImportRulesTest {
     }
 
     @Test
+    void anImportedStreamShowsClientsTheReplicasThatTheyDeclared() {
+        ImportRules rules = new ImportRules(FILE, new Target("acct_b", List.of(), 3, null), account());
+        String shown = "num_replicas:3,metadata:{'_nats.replicas.shown':'1',";
+
+        assertThat(rules.decide(exported(shown + "'_nats.ver':'2'}")))
+                .isEqualTo(new Step.Restore(json("name:'A'," + shown + MARK + "}"), null));
+    }
+
+    @Test
     void anEditedFileCannotClaimAnotherNameOrAPromotion() {
         ImportRules rules = new ImportRules(FILE, new Target("acct_b", List.of(), 3, 1), account());
         ExportReader.Stream edited = exported("name:'B',num_replicas:3,metadata:{'penstock.promotion':'B/9',"

@@ -39,6 +39,17 @@ class RestoreFieldsTest {
     }
 
     @Test
+    void aRestoredBucketShowsClientsTheReplicasThatTheyDeclared() {
+        ObjectNode config = RestoreForm.config(
+                "snapshot",
+                json("name:'KV_B',num_replicas:3,metadata:{'_nats.replicas.shown':'1','_nats.ver':'2'}"),
+                new SnapshotResource.SnapshotRestoreRequest("KV_B", null, null, null));
+        assertThat(config.path("metadata").toString())
+                .contains("\"_nats.replicas.shown\":\"1\"")
+                .doesNotContain("_nats.ver");
+    }
+
+    @Test
     void givenSubjectsAndSizeReplaceTheKeptOnes() {
         ObjectNode config = RestoreForm.config(
                 "snapshot",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.TestingMembers;
 import io.penstock.jetstream.TestingMessage;
 import io.penstock.jetstream.TestingSimNode;
@@ -64,6 +65,15 @@ class AccountPolicyTest {
                         manage(c, "STREAM.LIST", "").at("/streams/0")))
                 .map(info -> info.at("/config/num_replicas").asInt())
                 .containsOnly(3);
+    }
+
+    @Test
+    void noStreamNotesWhatClientsReadWhileAnOlderNodeCouldAnswerThem() {
+        TestingMembers c = new TestingMembers(1, 3, 4, "");
+        c.nodes.version("n3", VersionRange.LAST_RELEASE);
+        c.awaitGroups(3);
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(3, true));
+        assertShown(c, c.create("S", 1, ""), 3);
     }
 
     @Test

@@ -21,6 +21,7 @@ import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.state.source.ShownReplicas;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -151,6 +152,9 @@ public final class StreamAdmission {
                     : before;
         }
         StreamConfig wanted = AccountPolicy.update(call, before, ManagedFields.keep(before, asked));
+        if (request.byFormerName() && !call.trusted() && ShownReplicas.of(wanted) != ShownReplicas.NONE) {
+            wanted = ShownReplicas.set(wanted, Math.clamp(request.config().numReplicas(), 1, before.numReplicas()));
+        }
         ArchiveChecks.check(call.account(), wanted, before);
         StreamConfig checked = rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
         if (before.retention() == RetentionPolicy.LIMITS

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.api.request;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.DeclaredReplicas;
 import io.penstock.jetstream.config.FollowingMirrors;
 import io.penstock.jetstream.config.MetadataFlag;
@@ -129,18 +131,25 @@ public final class AccountPolicy {
     }
 
     private static StreamConfig withDeclared(HostedAccount account, StreamConfig config, int declared) {
-        return DeclaredReplicas.set(config, isNoted(account, config) ? declared : DeclaredReplicas.UNKNOWN);
+        boolean noted = account.host().assignments() != null && isNoted(account, config);
+        return DeclaredReplicas.set(config, noted ? declared : DeclaredReplicas.UNKNOWN);
     }
 
     private static StreamConfig withShown(ApiCall call, StreamConfig config, StreamConfig asked) {
-        boolean noted = !call.trusted() && isNoted(call.account(), config);
+        Assignments cluster = call.account().host().assignments();
+        // A node of 0.6.0 would refuse a repeated create because of the key. A lone node's standby may have more
+        // replicas.
+        boolean noted = !call.trusted()
+                && isNoted(call.account(), config)
+                && (cluster == null
+                        ? call.account().context().spansRegions()
+                        : cluster.supports(ClusterFeature.SAFE_DEFAULTS));
         return ShownReplicas.set(config, noted ? Math.max(1, asked.numReplicas()) : ShownReplicas.NONE);
     }
 
     /** A failover mirror gets no record, because it will serve the clients that declared its origin. */
     private static boolean isNoted(HostedAccount account, StreamConfig config) {
-        return account.host().assignments() != null
-                && ReplicaCount.mayRaise(account.limits())
+        return ReplicaCount.mayRaise(account.limits())
                 && !StreamRole.of(config).isStandby()
                 && !MqttStreams.isMqtt(config.name());
     }
