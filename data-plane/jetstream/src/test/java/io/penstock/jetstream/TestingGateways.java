@@ -5,6 +5,7 @@ import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.region.RegionSubjects;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
@@ -53,6 +54,9 @@ public final class TestingGateways {
 
     /** The payloads of account A that went from one region to another. */
     public long carriedBytes;
+
+    /** The stream that takes every subject, or null. */
+    public StreamSubjects taker;
 
     /** Told when gateways come up. */
     public final List<Runnable> listeners = new ArrayList<>();
@@ -109,6 +113,11 @@ public final class TestingGateways {
         @Override
         public String account() {
             return account;
+        }
+
+        @Override
+        public StreamSubjects streamFor(String subject) {
+            return taker;
         }
 
         @Override

@@ -11,14 +11,15 @@ import java.nio.charset.StandardCharsets;
  * @param sender names the leader that waits for the answer
  * @param account a hash of the republishing stream's account
  * @param previous the number that the account's stream must store first, or 0
+ * @param tokens the {@link #sumOfTokens} of the message's subject
  */
 public record RepublishReply(
-        Audience audience, String sender, long account, long producer, long number, long previous) {
+        Audience audience, String sender, long account, long producer, long number, long previous, long tokens) {
     private static final String PREFIX = ManagementSubjects.STREAM_REPLY_PREFIX + "$R.";
     private static final byte[] PREFIX_BYTES = PREFIX.getBytes(StandardCharsets.US_ASCII);
     private static final Audience[] AUDIENCES = Audience.values();
     private static final int RADIX = Character.MAX_RADIX;
-    private static final int TOKENS = 6;
+    private static final int TOKENS = 7;
 
     /** Who takes the message. Nodes exchange the ordinals. */
     public enum Audience {
@@ -31,6 +32,29 @@ public record RepublishReply(
 
     public static long hash(String account) {
         return Fnv.hash(account) & Long.MAX_VALUE;
+    }
+
+    /** Adds up the hashes of a subject's tokens. */
+    public static long sumOfTokens(String subject) {
+        long sum = 0;
+        long token = 1;
+        for (int i = 0; i < subject.length(); i++) {
+            if (subject.charAt(i) == '.') {
+                sum += token * token;
+                token = 1;
+            } else {
+                token = token * 1_000_003 + subject.charAt(i);
+            }
+        }
+        return sum + token * token;
+    }
+
+    /**
+     * Names the producer for an importer's stream. Each import gets a name of its own, so that a stream which imports a message twice
+     * keeps both. The tokens that an import passes on cancel out, so the name is the same for all its subjects.
+     */
+    public String importedAs(String subject) {
+        return "republish-" + producer + "-" + (sumOfTokens(subject) - tokens);
     }
 
     /** The pattern on which a sender hears its answers. */
@@ -65,7 +89,8 @@ public record RepublishReply(
                             Long.parseLong(tokens[2], RADIX),
                             Long.parseLong(tokens[3], RADIX),
                             Long.parseLong(tokens[4], RADIX),
-                            Long.parseLong(tokens[5], RADIX));
+                            Long.parseLong(tokens[5], RADIX),
+                            Long.parseLong(tokens[6], RADIX));
         } catch (NumberFormatException _) {
             return null;
         }
@@ -84,6 +109,8 @@ public record RepublishReply(
                 + '.'
                 + Long.toString(number, RADIX)
                 + '.'
-                + Long.toString(previous, RADIX);
+                + Long.toString(previous, RADIX)
+                + '.'
+                + Long.toString(tokens, RADIX);
     }
 }

@@ -123,6 +123,11 @@ public final class AccountContext {
         return isMetering() ? null : shared.memory().refusal(bytes);
     }
 
+    /** Whether the account could take so much more of this node's memory. Counts no refusal. */
+    public boolean hasMemory(long bytes) {
+        return shared.memory().fits(bytes);
+    }
+
     /** As {@link #memoryRefusal}, for memory that adds to a stream's state. */
     public ApiError stateRefusal(StreamMachine stream, long bytes) {
         ApiError refusal = memoryRefusal(bytes);

@@ -4,6 +4,8 @@ import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.time.PauseClock;
 import java.util.Collection;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -30,6 +32,7 @@ public final class Accounts {
     private volatile Elsewhere elsewhere = (account, tier) -> Resources.Usage.NONE;
 
     private volatile BiConsumer<String, String> streamWatcher = (account, stream) -> {};
+    private final Set<String> olderRegions = ConcurrentHashMap.newKeySet();
     private volatile boolean regionsInSync = true;
     private final PauseClock regionClock = new PauseClock(MAX_REGION_GAP_NANOS);
 
@@ -59,6 +62,15 @@ public final class Accounts {
     /** The control loop ticks it whenever it has looked at the other regions. Its times are steady ones. */
     public PauseClock regionClock() {
         return regionClock;
+    }
+
+    public void regionUpgraded(String region, boolean upgraded) {
+        var _ = upgraded ? olderRegions.remove(region) : olderRegions.add(region);
+    }
+
+    /** Whether another region has said that it still has a node of 0.6.0. */
+    public boolean isOlder(String region) {
+        return olderRegions.contains(region);
     }
 
     public CatalogView catalog() {

@@ -37,6 +37,11 @@ public final class LimitErrors {
             "the account's archive_bytes limit is reached and the stream holds twice its "
                     + ArchivePolicy.LOCAL_BYTES_KEY + "; delete messages" + RAISE);
 
+    private static final ApiError UNREPUBLISHED = explain(
+            JsError.STORAGE_RESOURCES_EXCEEDED,
+            "the stream that this one republishes into takes no messages, and no more can be kept for it;"
+                    + " try again later, or remove republish");
+
     /** Has no figures, because they are those of other tenants. */
     private static final String FREE_PLAN_CAUSE =
             "the room that this cluster gives to accounts on a free plan is used up;"
@@ -60,6 +65,11 @@ public final class LimitErrors {
     /** The refusal of a publish to a stream with too many unarchived bytes. */
     public static ApiError unarchived(boolean archiveFull) {
         return archiveFull ? ARCHIVE_FULL : UPLOADS_STALLED;
+    }
+
+    /** The refusal of a publish to a stream whose outbox is full. */
+    public static ApiError unrepublished() {
+        return UNREPUBLISHED;
     }
 
     /** The refusal of a publish. */

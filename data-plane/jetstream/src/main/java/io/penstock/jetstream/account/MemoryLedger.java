@@ -49,7 +49,7 @@ public final class MemoryLedger {
             return bytes.get();
         }
 
-        private boolean fits(long more) {
+        boolean fits(long more) {
             return (bytes.get() + more) / FACTOR < budget - total.get() - more;
         }
 

@@ -3,6 +3,7 @@ package io.penstock.jetstream.region;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.region.RegionView;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.FormerNames;
@@ -53,8 +54,9 @@ final class Announcer implements OwnStreams.Watcher {
      * Sent once a second and after each change.
      *
      * @param recordsSupersession always true; 0.6.0 reads it
+     * @param safeDefaults whether the region supports {@link ClusterFeature#SAFE_DEFAULTS}
      */
-    record Head(String region, ChangeLog.Position end, boolean recordsSupersession) {}
+    record Head(String region, ChangeLog.Position end, boolean recordsSupersession, boolean safeDefaults) {}
 
     /** Tells other regions of a change that is under way, so that they do not make one that conflicts with it. */
     final class Claim {
@@ -222,7 +224,8 @@ final class Announcer implements OwnStreams.Watcher {
         assert OnLoop.check(control.loop());
         headDue = false;
         if (serves()) {
-            rpc.broadcast(HEAD, new Head(control.options().region(), log.end(), true));
+            boolean safe = !control.clustered() || control.assignments().supports(ClusterFeature.SAFE_DEFAULTS);
+            rpc.broadcast(HEAD, new Head(control.options().region(), log.end(), true, safe));
         }
     }
 

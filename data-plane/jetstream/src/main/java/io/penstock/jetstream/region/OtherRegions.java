@@ -77,6 +77,7 @@ final class OtherRegions implements Follower.Listener {
         });
         rpc.listen(Announcer.HEAD, Announcer.Head.class, (head, _) -> {
             if (!head.region().equals(control.options().region())) {
+                hosts.accounts().regionUpgraded(head.region(), head.safeDefaults());
                 look();
                 Follower follower = followers.get(head.region());
                 if (follower != null) {

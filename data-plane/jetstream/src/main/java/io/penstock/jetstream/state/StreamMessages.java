@@ -61,6 +61,9 @@ final class StreamMessages {
     /** Comes from every message ever stored, in order, and from each that was removed singly: equal on equal replicas. */
     private long rolling;
 
+    /** The pattern of the subjects that are republished, or null. */
+    private String republished;
+
     private boolean changed = true;
     private boolean keepOrder = true;
     private boolean safeRules = true;
@@ -77,6 +80,7 @@ final class StreamMessages {
             features.outbox().clear();
         }
         config = next;
+        republished = next.republish() == null ? null : Outbox.source(next.republish());
         sources = Source.allOf(next);
         transform = null;
         subjects = null;
@@ -134,15 +138,25 @@ final class StreamMessages {
 
     /** What {@link #republish} needs to know from before a message is stored. */
     long previousOn(String subject) {
-        return config.republish() == null ? 0 : lastOn(subject);
+        return republishes(subject) ? lastOn(subject) : 0;
+    }
+
+    private boolean republishes(String subject) {
+        return republished != null && Subjects.matches(republished, subject);
     }
 
     /** Has a message republished that was just appended, if the stream does that. */
     void republish(long sequence, long time, String subject, MessageBytes message, long previous) {
-        if (config.republish() != null) {
+        republish(sequence, time, subject, message, previous, Outbox.Keep.UNTIL_CONFIRMED);
+    }
+
+    private void republish(
+            long sequence, long time, String subject, MessageBytes message, long previous, Outbox.Keep ifReplaced) {
+        if (republishes(subject)) {
             var stored = new StoredMessage(sequence, time, subject, message.copyHeaders(), message.copyPayload());
             Outbox.Entry entry = new Outbox.Entry(stored, previous);
-            boolean inOutbox = features.outbox().add(entry);
+            boolean inOutbox =
+                    features.outbox().add(entry, Outbox.replaces(config) ? ifReplaced : Outbox.Keep.WHILE_NEW);
             changed |= inOutbox;
             events.toRepublish(entry, inOutbox);
         }
@@ -166,7 +180,7 @@ final class StreamMessages {
         long time = timeOfNext(now);
         long previous = previousOn(subject);
         append(sequence, time, subject, marker);
-        republish(sequence, time, subject, marker, previous);
+        republish(sequence, time, subject, marker, previous, Outbox.Keep.IF_ROOM);
         expiry.add(sequence, now + ttl);
         changed = true;
         events.stored(sequence, subject);

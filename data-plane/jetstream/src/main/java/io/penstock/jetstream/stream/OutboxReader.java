@@ -38,16 +38,18 @@ final class OutboxReader {
 
     /** The first message behind a sequence. Null if there is none, or if the reader {@link #awaits} it. */
     Outbox.Entry after(long sequence) {
-        if (sequence >= outbox.released()) {
-            return outbox.after(sequence);
+        Outbox.Entry held = outbox.after(sequence);
+        long end = held == null ? outbox.released() : Math.min(outbox.released(), held.sequence() - 1);
+        if (sequence >= end) {
+            return held;
         }
         if (waiting) {
             return null;
         }
         StreamStore store = stream.machine().store();
         try {
-            long next = store.nextSequence(SubjectFilter.ALL, sequence + 1, outbox.released());
-            return next == 0 ? outbox.after(sequence) : load(store, next);
+            long next = store.nextSequence(SubjectFilter.ALL, sequence + 1, end);
+            return next == 0 ? held : load(store, next);
         } catch (NotCachedException miss) {
             waiting = true;
             archive.start(store, miss, _ -> resume());

@@ -42,6 +42,9 @@ final class PublishLimits {
         if (verdict == StreamQuota.Verdict.REFUSED) {
             return LimitErrors.full(account.limits());
         }
+        if (verdict == StreamQuota.Verdict.UNREPUBLISHED) {
+            return LimitErrors.unrepublished();
+        }
         if (verdict == StreamQuota.Verdict.UNARCHIVED && !deletes.getAsBoolean()) {
             return LimitErrors.unarchived(Resources.archiveFull(account));
         }

@@ -20,12 +20,17 @@ record RepublishForm(String stream, SubjectTransform transform, boolean headersO
             return null;
         }
         try {
-            String source = config.src().isEmpty() ? ">" : Subjects.fromUtf8(config.src());
-            SubjectTransform transform = SubjectTransform.of(source, Subjects.fromUtf8(config.dest()));
+            SubjectTransform transform = SubjectTransform.of(Outbox.source(config), Subjects.fromUtf8(config.dest()));
             return new RepublishForm(stream.name(), transform, config.headersOnly());
         } catch (InvalidTransformException e) {
             throw new IllegalStateException("stream " + stream.name() + " has an invalid republish", e);
         }
+    }
+
+    /** Whether a stream may republish what is published on this subject. */
+    static boolean mayTake(StreamConfig stream, String subject) {
+        return stream.republish() != null
+                && (stream.subjectTransform() != null || Subjects.matches(Outbox.source(stream.republish()), subject));
     }
 
     /** Null if the message is not republished. A repeat gets the same subject from {@code random()}. */

@@ -7,6 +7,7 @@ import io.penstock.broker.internal.StreamTrace;
 import io.penstock.broker.routing.RepublishReply;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
@@ -35,6 +36,8 @@ final class RepublishedMessage implements InboundMessage {
             JsError.INSUFFICIENT_RESOURCES.code(),
             JsError.MEMORY_RESOURCES_EXCEEDED.code(),
             JsError.STORAGE_RESOURCES_EXCEEDED.code(),
+            JsError.NO_LIMITS.code(),
+            OwnError.SCHEMA_UNAVAILABLE.code(),
             OwnError.PUBLISH_UNCONFIRMED.code(),
             OwnError.PRODUCER_OUT_OF_ORDER.code());
 
@@ -48,7 +51,7 @@ final class RepublishedMessage implements InboundMessage {
         this.headers = headers;
     }
 
-    /** Returns any other message as it is, and null for one that this stream gets separately. Any thread. */
+    /** Returns any other message as it is, and null for a schedule or one that this stream gets separately. Any thread. */
     static InboundMessage unwrap(InboundMessage message, String account, StreamConfig config) {
         RepublishReply reply = RepublishReply.parse(message.reply());
         if (reply == null) {
@@ -59,9 +62,15 @@ final class RepublishedMessage implements InboundMessage {
             return null;
         }
         byte[] given = Messages.headers(message);
+        if (isSchedule(given)) {
+            return null;
+        }
         ByteWriter out = new ByteWriter(given.length + 128);
         HeaderEdits.copyWithout(out, given, 0, given.length, unwanted(config));
-        HeaderEdits.line(out, ProducerHeaders.PRODUCER, "republish-" + reply.producer());
+        HeaderEdits.line(
+                out,
+                ProducerHeaders.PRODUCER,
+                own ? "republish-" + reply.producer() : reply.importedAs(message.subject()));
         HeaderEdits.line(out, ProducerHeaders.SEQUENCE, Long.toString(reply.number()));
         // An importer gets only some subjects, and its answer would not reach the sender.
         HeaderEdits.line(out, ProducerHeaders.PREVIOUS, Long.toString(own ? reply.previous() : 0));
@@ -81,6 +90,11 @@ final class RepublishedMessage implements InboundMessage {
             lines.add("Nats-Incr:");
         }
         return lines;
+    }
+
+    /** A worker of the next stream would take a schedule for its job, so that stream gets only the firings. */
+    static boolean isSchedule(byte[] headers) {
+        return headers.length > 0 && Headers.value(headers, "Nats-Schedule") != null;
     }
 
     /** Whether the sender repeats a message after this refusal. */

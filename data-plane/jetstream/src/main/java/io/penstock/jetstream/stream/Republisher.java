@@ -9,6 +9,7 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
@@ -16,6 +17,7 @@ import io.penstock.jetstream.state.RecordApplier;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.resend.Outbox;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -23,6 +25,8 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.PersistMode;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 
 /**
@@ -36,6 +40,9 @@ public final class Republisher implements StreamFeature {
     private static final long SILENCE_NANOS = 1_000_000_000L;
     private static final long RETRY_NANOS = 100_000_000L;
     private static final int SLICE_BYTES = 128 << 10;
+
+    /** How an answer without an error begins, which spares parsing it. */
+    private static final byte[] ACCEPTED = "{\"stream\":".getBytes(StandardCharsets.US_ASCII);
 
     private record PubAck(@JsonProperty("error") ApiError error) {}
 
@@ -217,12 +224,18 @@ public final class Republisher implements StreamFeature {
     private void publish(Outbox.Entry entry, Audience audience) {
         String subject = form.subject(entry.message());
         // On these subjects, the reserved reply would make the message pass for a request of the control plane.
-        boolean numbered = subject != null && !subject.startsWith("$JS.") && !subject.startsWith("$SYS.");
+        // One with a wildcard overlaps with streams that do not get it, and would never be answered.
+        boolean numbered = subject != null
+                && !subject.startsWith("$JS.")
+                && !subject.startsWith("$SYS.")
+                && Subjects.isValidLiteral(subject);
         long number = outbox.numberOf(entry.sequence());
         long previous = 0;
         if (audience != Audience.OTHERS) {
-            StreamSubjects target = numbered ? account.client().streamFor(subject) : null;
-            if (target != null) {
+            boolean stored =
+                    numbered && !RepublishedMessage.isSchedule(entry.message().headers());
+            StreamSubjects target = stored ? account.client().streamFor(subject) : null;
+            if (target != null && dropsRepeats(target)) {
                 watch();
                 previous = window.add(entry.sequence(), number, target.name(), entry.bytes());
             } else {
@@ -231,9 +244,21 @@ public final class Republisher implements StreamFeature {
             }
         }
         if (subject != null) {
-            String reply = new RepublishReply(audience, sender, accountHash, producer, number, previous).subject();
+            long tokens = RepublishReply.sumOfTokens(subject);
+            String reply =
+                    new RepublishReply(audience, sender, accountHash, producer, number, previous, tokens).subject();
             account.republish(subject, numbered ? reply : null, form.headers(entry), form.payload(entry.message()));
         }
+    }
+
+    /** A stream on 0.6.0 would store a repeat, so it is sent each message once. */
+    private boolean dropsRepeats(StreamSubjects target) {
+        for (RemoteStream remote : account.remote().named(Subjects.toUtf8(target.name()))) {
+            if (account.node().isOlder(remote.region())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     // --- answers --------------------------------------------------------------------------------------------------
@@ -261,6 +286,9 @@ public final class Republisher implements StreamFeature {
     }
 
     private static ApiError errorIn(byte[] answer) {
+        if (Arrays.equals(answer, 0, Math.min(answer.length, ACCEPTED.length), ACCEPTED, 0, ACCEPTED.length)) {
+            return null;
+        }
         try {
             return answer.length == 0
                     ? JsError.CLUSTER_NOT_AVAIL.of()
@@ -323,8 +351,11 @@ public final class Republisher implements StreamFeature {
         if (!running || producer == 0 || producer != outbox.producer()) {
             return;
         }
-        // The held messages must not take the memory without which the other stream refuses them.
-        boolean releases = paused && outbox.released() < told && account.memoryRefusal(0) != null;
+        // Copies of stored messages must not take the memory without which the other stream refuses them.
+        boolean releases = paused
+                && outbox.released() < told
+                && !Outbox.replaces(machine.config())
+                && account.memoryRefusal(0) != null;
         if (releases || told > outbox.told() || window.confirmed() > outbox.confirmed()) {
             write(Outbox.progress(told, window.confirmed(), releases ? told : 0), isAsync(), () -> {});
         }

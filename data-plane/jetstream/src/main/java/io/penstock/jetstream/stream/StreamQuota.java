@@ -4,13 +4,14 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.stream.usage.ArchivePacer;
+import io.penstock.jetstream.stream.usage.RepublishPacer;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.function.LongSupplier;
 
 /**
  * Takes room for a stream's messages from the account's pooled limit. A stream with {@code max_bytes} has taken its room
- * in advance. Messages of an archived stream pass its {@link ArchivePacer} first. Owned by the loop.
+ * in advance. Messages pass its {@link RepublishPacer} and {@link ArchivePacer} first. Owned by the loop.
  */
 public final class StreamQuota {
     /** What the pooled limit says to a message. */
@@ -24,7 +25,9 @@ public final class StreamQuota {
         /** There is no room. */
         REFUSED,
         /** Too much of the stream waits for an upload. */
-        UNARCHIVED
+        UNARCHIVED,
+        /** Too much of the stream waits for the one that it republishes into. */
+        UNREPUBLISHED
     }
 
     /** What asks for room. It is run again once it has its verdict. */
@@ -61,6 +64,9 @@ public final class StreamQuota {
     /** Null unless the stream has had a local allowance under this leader. */
     private ArchivePacer pacer;
 
+    /** Null unless the stream has republished under this leader. */
+    private RepublishPacer republishing;
+
     private long pacedBytes;
 
     /** @param uncheckedBytes what waits for a schema check, and so has not asked for room yet */
@@ -92,6 +98,32 @@ public final class StreamQuota {
         if (command.verdict() != Verdict.OPEN) {
             return true;
         }
+        if (republishing == null && stream.machine().config().republish() != null) {
+            republishing = new RepublishPacer(stream.account(), stream.machine(), stream::owned);
+        }
+        if (republishing == null || republishing.admits()) {
+            return passesArchive(command);
+        }
+        pacedBytes += command.cost();
+        republishing.await(admitted -> {
+            pacedBytes -= command.cost();
+            if (!admitted && mayBeRepublished(command)) {
+                command.verdict(Verdict.UNREPUBLISHED);
+                afterWaiting(command);
+            } else if (passesArchive(command)) {
+                command.run();
+            }
+        });
+        return false;
+    }
+
+    /** Other messages are stored, so that two streams which republish into each other cannot block each other. */
+    private boolean mayBeRepublished(Claim command) {
+        return !(command instanceof PublishCommand publish)
+                || RepublishForm.mayTake(stream.machine().config(), publish.subject());
+    }
+
+    private boolean passesArchive(Claim command) {
         if (pacer == null || pacer.admits()) {
             return takeRoom(command);
         }

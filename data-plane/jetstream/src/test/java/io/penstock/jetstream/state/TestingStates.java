@@ -64,7 +64,7 @@ public final class TestingStates {
                 stream -> {
                     Outbox outbox = stream.features().outbox();
                     outbox.apply(new ByteReader(Outbox.begin(7)), 0);
-                    outbox.add(new Outbox.Entry(stream.store().load(1), 0));
+                    outbox.add(new Outbox.Entry(stream.store().load(1), 0), Outbox.Keep.WHILE_NEW);
                     stream.messages().touched();
                 };
             case RECENT_PUBLISHES -> applying(RecordType.NUMBERED, numbered(subject));

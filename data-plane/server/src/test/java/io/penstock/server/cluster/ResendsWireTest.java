@@ -6,8 +6,12 @@ import static io.penstock.server.TestingSites.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
+import io.nats.client.KeyValue;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
+import io.nats.client.api.KeyValueConfiguration;
+import io.nats.client.api.KeyValueEntry;
+import io.nats.client.api.Republish;
 import io.nats.client.impl.Headers;
 import io.penstock.server.TestingClient;
 import io.penstock.server.TestingProcessCluster;
@@ -53,7 +57,8 @@ class ResendsWireTest {
                   A {
                     jetstream: enabled, users: [ { user: a, password: a } ]
                     imports: [ { stream: { account: B, subject: "out.>" }, prefix: "from" }
-                      { stream: { account: B, subject: "out.twice" }, prefix: "also" } ]
+                      { stream: { account: B, subject: "out.twice" }, prefix: "also" }
+                      { stream: { account: B, subject: "out.*.*" }, prefix: "pair" } ]
                   }
                   B { jetstream: enabled, users: [ { user: b, password: b } ], exports: [ { stream: "out.>" } ] }
                   %s
@@ -288,6 +293,62 @@ class ResendsWireTest {
             Message first = plain.nextMessage(ANSWER);
             assertThat(first.getReplyTo()).isNull();
             assertThat(first.getHeaders().keySet()).allMatch(name -> name.startsWith("Nats-"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void aStreamThatImportsARepublishedMessageTwiceKeepsBoth(int replicas) throws Exception {
+        String name = "PAIR" + replicas;
+        try (TestingClient importer = connect(0, "a");
+                TestingClient owner = connect(1, "b")) {
+            importer.stream(
+                    name,
+                    "'num_replicas':%d,'subjects':['from.out.%2$s.*','pair.out.%2$s.*']".formatted(replicas, name));
+            owner.stream(
+                    name, "'subjects':['%1$s.*'],'republish':{'src':'%1$s.*','dest':'out.%1$s.$1'}".formatted(name));
+            nodes.awaitWhole(0, name, replicas);
+            for (int node = 0; node < 3; node++) {
+                try (TestingClient exporter = connect(node, "b")) {
+                    awaitImport(exporter, importer);
+                }
+            }
+            owner.publish(name + ".a", 1, 2);
+            owner.publish(name + ".b", 3, 3);
+
+            importer.awaitMessages(name, 6);
+            assertThat(importer.texts(name, 6)).containsExactly("1", "1", "2", "2", "3", "3");
+        }
+    }
+
+    @Test
+    void aBucketRepublishesABurstAndItsDeletionsIntoAnother() throws Exception {
+        try (TestingClient client = connect(0, "a")) {
+            Republish copy = new Republish("$KV.FIRST.>", "$KV.SECOND.>", false);
+            client.nats()
+                    .keyValueManagement()
+                    .create(KeyValueConfiguration.builder("SECOND").replicas(3).build());
+            client.nats()
+                    .keyValueManagement()
+                    .create(KeyValueConfiguration.builder("FIRST")
+                            .replicas(3)
+                            .republish(copy)
+                            .build());
+            KeyValue first = client.nats().keyValue("FIRST");
+            first.update("kept", "2", first.create("kept", bytes("1")));
+            first.put("gone", "1");
+            first.delete("gone");
+            first.put("purged", "1");
+            first.purge("purged");
+            byte[] large = new byte[256 << 10];
+            IntStream.range(0, 60).forEach(_ -> client.nats().publish("$KV.FIRST.large", large));
+
+            client.await("STREAM.INFO.KV_SECOND", "/state/last_seq", 66);
+            KeyValue second = client.nats().keyValue("SECOND");
+            assertThat(second.keys()).containsExactlyInAnyOrder("kept", "large");
+            KeyValueEntry kept = second.get("kept");
+            assertThat(List.of(kept.getBucket(), kept.getKey(), kept.getValueAsString()))
+                    .containsExactly("SECOND", "kept", "2");
         }
     }
 

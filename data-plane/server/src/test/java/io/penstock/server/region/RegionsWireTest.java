@@ -62,6 +62,7 @@ class RegionsWireTest {
             sites = opened;
             start();
             streamsOfEitherRegionWorkFromTheOther();
+            aStreamRepublishesIntoOneOfTheOtherRegionAcrossAChangeOfLeader();
             bucketsAndBackupsWorkFromTheOtherRegion();
             anEdgeOfOneRegionExchangesMessagesWithTheOther();
             clientsSeeNoRequestBetweenRegions();
@@ -230,6 +231,19 @@ class RegionsWireTest {
         inEast.awaitMessages("FROM_EDGE", 10);
         atEdge.awaitMessages("FROM_EAST", 110);
         edge.close();
+    }
+
+    private void aStreamRepublishesIntoOneOfTheOtherRegionAcrossAChangeOfLeader() throws Exception {
+        inEast.stream("AGAIN", "'subjects':['again'],'num_replicas':3");
+        inWest.stream("FIRST", "'subjects':['first'],'republish':{'src':'first','dest':'again'}");
+        awaitRegions();
+        inWest.publish("first", 1, 10);
+        inEast.require("STREAM.LEADER.STEPDOWN.AGAIN", "");
+        inWest.publish("first", 11, 30);
+        inEast.awaitMessages("AGAIN", 30);
+        assertThat(inEast.texts("AGAIN", 30)).isEqualTo(TestingClient.numbers(1, 30));
+        inWest.require("STREAM.DELETE.FIRST", "");
+        inEast.require("STREAM.DELETE.AGAIN", "");
     }
 
     private void clientsSeeNoRequestBetweenRegions() throws Exception {

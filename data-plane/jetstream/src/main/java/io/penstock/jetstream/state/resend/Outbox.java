@@ -1,8 +1,12 @@
 package io.penstock.jetstream.state.resend;
 
 import io.penstock.jetstream.state.feature.OptionalState;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.Republish;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StoredMessage;
 import java.util.List;
 import java.util.Map;
@@ -10,13 +14,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * How far a stream's messages are republished, so that the next leader continues there. It holds the newest unconfirmed
- * messages itself, because the stream may replace or remove them first. Older ones are read from the store.
+ * How far a stream's messages are republished, so that the next leader continues there. It holds unconfirmed messages
+ * itself, because the stream may remove them first. Those that it has no room for are read from the store.
  *
  * <p>A record's body is {@code 0 | producer} to begin, or {@code 1 | told | confirmed | released} for progress.
  */
 public final class Outbox implements OptionalState {
-    /** Bounds the held messages, but for the newest one. */
+    /** Above this, the oldest messages are left to the store. If the stream {@link #replaces} messages, writes wait. */
     public static final int MAX_HELD_BYTES = 4 << 20;
 
     private static final int ENTRY_BYTES = 192;
@@ -33,6 +37,16 @@ public final class Outbox implements OptionalState {
         public int bytes() {
             return ENTRY_BYTES + message.subject().length() + message.headers().length + message.payload().length;
         }
+    }
+
+    /** How long a message is held. */
+    public enum Keep {
+        /** Until newer ones need its room. */
+        WHILE_NEW,
+        /** Until it is confirmed. The leader bounds these, by admitting no more. */
+        UNTIL_CONFIRMED,
+        /** The same, but not at all if the outbox is full. This is for messages that need no admission. */
+        IF_ROOM
     }
 
     private final TreeMap<Long, Entry> held = new TreeMap<>();
@@ -80,14 +94,30 @@ public final class Outbox implements OptionalState {
         }
     }
 
+    /** The pattern of the stored subjects that are republished, in wire bytes. */
+    public static String source(Republish config) {
+        return config.src().isEmpty() ? ">" : Subjects.fromUtf8(config.src());
+    }
+
+    /** Whether a stream removes messages in ordinary use, long before it reaches a limit of size or age. */
+    public static boolean replaces(StreamConfig config) {
+        return config.retention() != RetentionPolicy.LIMITS
+                || config.maxMsgsPerSubject() > 0
+                || config.allowRollupHdrs();
+    }
+
     /** Returns false if the stream keeps no account of the message. */
-    public boolean add(Entry entry) {
+    public boolean add(Entry entry, Keep keep) {
         if (!exists() || entry.sequence() <= last) {
             return false;
         }
         last = entry.sequence();
+        if (keep == Keep.IF_ROOM && heldBytes >= MAX_HELD_BYTES) {
+            released = last;
+            return true;
+        }
         hold(entry);
-        while (heldBytes > MAX_HELD_BYTES && held.size() > 1) {
+        while (keep == Keep.WHILE_NEW && heldBytes > MAX_HELD_BYTES && held.size() > 1) {
             release(held.firstKey());
         }
         return true;
@@ -152,9 +182,13 @@ public final class Outbox implements OptionalState {
         return confirmed;
     }
 
-    /** Messages up to this sequence are only in the store. */
+    /** Every message behind this sequence is held. Others may be only in the store. */
     public long released() {
         return released;
+    }
+
+    public long heldBytes() {
+        return heldBytes;
     }
 
     /** The first held message behind a sequence, or null. */
@@ -166,7 +200,7 @@ public final class Outbox implements OptionalState {
     @Override
     public boolean checkInvariants() {
         assert confirmed <= told && told <= last : confirmed + " confirmed, " + told + " told, " + last + " stored";
-        assert held.isEmpty() || held.firstKey() > released : "a released message is held";
+        assert held.isEmpty() || held.firstKey() > confirmed : "a confirmed message is held";
         return true;
     }
 

@@ -26,16 +26,11 @@ public final class ArchivePacer {
     private static final long LOG_PAUSE_NANOS = 300_000_000_000L;
     private static final Logger LOG = LoggerFactory.getLogger(ArchivePacer.class);
 
-    /** A write that waits for an upload. */
-    public interface Write {
-        void decided(boolean admitted);
-    }
-
     private final AccountContext account;
     private final StreamMachine machine;
     private final GroupLoop loop;
     private final BooleanSupplier active;
-    private final ArrayDeque<Write> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PacedWrite> waiting = new ArrayDeque<>();
 
     private ArchivePolicy policy;
 
@@ -72,7 +67,7 @@ public final class ArchivePacer {
     }
 
     /** Writes are decided in order, possibly before this returns. */
-    public void await(Write write) {
+    public void await(PacedWrite write) {
         waiting.add(write);
         if (!polling) {
             polling = true;

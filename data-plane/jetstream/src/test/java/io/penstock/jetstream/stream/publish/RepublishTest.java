@@ -12,6 +12,7 @@ import io.penstock.jetstream.TestingSimCluster;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.resend.Outbox;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -102,6 +103,86 @@ class RepublishTest {
         assertThat(subscriber.messages)
                 .extracting(message -> RepublishReply.parse(message.reply()).audience())
                 .containsOnly(RepublishReply.Audience.STREAM);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {",'max_msgs_per_subject':1", ",'allow_rollup_hdrs':true", ",'retention':'workqueue'"})
+    void aStreamThatReplacesMessagesRefusesWhatItCannotKeepForTheOther(String source) {
+        TestingSimCluster nodes = cluster(4, source);
+        nodes.router.link = (_, subject, _) -> !subject.startsWith("t.");
+        String padding = " ".repeat(Outbox.MAX_HELD_BYTES / 8);
+        numbers(8).forEach(n -> nodes.publish("s.a", n + padding, n));
+        TestingSimCluster.Inbox refused = nodes.inbox();
+        nodes.send("s.a", refused.subject, "refused");
+        assertThat(refused.await(5 * SECOND).payload()).contains("10047", "republishes into takes no messages");
+
+        nodes.moveLeader(nodes.follower());
+        TestingSimCluster.Inbox delayed = nodes.inbox();
+        List.of("9", "10").forEach(n -> nodes.send("s.a", delayed.subject, n));
+        nodes.cluster.run(SECOND);
+        assertThat(delayed.messages).isEmpty();
+        nodes.router.link = (_, _, _) -> true;
+        assertArrived(nodes, 10);
+    }
+
+    @Test
+    void aBurstAboveTheOutboxsSizeIsKeptWhole() {
+        TestingSimCluster nodes = cluster(5, ",'max_msgs_per_subject':1");
+        nodes.router.link = (_, subject, _) -> !subject.startsWith("t.");
+        String padding = " ".repeat(Outbox.MAX_HELD_BYTES / 8);
+        numbers(12).forEach(n -> nodes.send("s.a", null, n + padding));
+        nodes.cluster.run(SECOND / 2);
+        nodes.router.link = (_, _, _) -> true;
+        assertArrived(nodes, 12);
+    }
+
+    @Test
+    void aFullOutboxLeavesDeleteMarkersToTheStoreAndTakesWhatIsNotRepublished() {
+        TestingSimNode node = new TestingSimNode().start();
+        node.client.taker = TARGET;
+        node.createStream(
+                "S",
+                Stored.json(SOURCE.replace("['s.*']", "['s.*','other']")
+                        + ",'max_msgs_per_subject':1,'allow_msg_ttl':true,'allow_rollup_hdrs':true,"
+                        + "'subject_delete_marker_ttl':" + 60 * SECOND + ",'max_age':" + 300 * SECOND));
+        node.publish("s.b", "1", "Nats-TTL", "60s");
+        IntStream.rangeClosed(2, 9).forEach(n -> node.publish("s.a", n + " ".repeat(Outbox.MAX_HELD_BYTES / 8)));
+        Outbox outbox = node.stream("S").machine().features().outbox();
+        long held = outbox.heldBytes();
+        node.send("other", null, "stored");
+        node.loop.advance(62 * SECOND);
+        assertThat(node.payloads("S")).contains("stored");
+        assertThat(outbox.heldBytes()).isEqualTo(held);
+
+        node.createStream("T", Stored.json("'subjects':['t.*']"));
+        node.loop.advance(5 * SECOND);
+        assertThat(payloads(node.stream("T").machine()))
+                .containsExactly("1", "2", "3", "4", "5", "6", "7", "8", "9", "");
+    }
+
+    @Test
+    void theSecondStreamGetsADelayedJobOnlyWhenItIsDue() {
+        TestingSimNode node = node(",'allow_msg_schedules':true", "");
+        String due = "@at " + GoTime.format(node.loop.now() + 10 * SECOND);
+        node.publish("s.later", "2", "Nats-Schedule", due, "Nats-Schedule-Target", "s.job");
+        node.publish("s.job", "1");
+        node.loop.advance(SECOND);
+        assertThat(node.payloads("T")).isEqualTo(numbers(1));
+        node.loop.advance(10 * SECOND);
+        assertThat(node.payloads("T")).isEqualTo(numbers(2));
+        assertThat(node.stream("T").refusedWithoutReply()).isZero();
+    }
+
+    @Test
+    void aSubjectWithAWildcardHoldsUpNoOther() {
+        TestingSimNode node = new TestingSimNode().start();
+        node.client.taker = TARGET;
+        node.createStream("S", Stored.json(SOURCE));
+        node.createStream("T", Stored.json("'subjects':['t.a']"));
+        assertThat(node.publish("s.*", "for nobody").has("error")).isFalse();
+        node.publish("s.a", "1");
+        node.loop.advance(5 * SECOND);
+        assertThat(node.payloads("T")).isEqualTo(numbers(1));
     }
 
     @Test
