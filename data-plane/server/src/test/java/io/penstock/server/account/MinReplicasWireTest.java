@@ -57,6 +57,21 @@ class MinReplicasWireTest {
     }
 
     @Test
+    void aStreamReadsAsDeclaredAfterAnEditAndARestore() {
+        String backup = directory.resolve("shown").toString();
+        nodes.succeed(0, "stream", "add", "SHOWN", "--subjects=shown", "--defaults");
+        nodes.succeed(0, "stream", "edit", "SHOWN", "--description=edited", "-f");
+        nodes.awaitWhole(0, "SHOWN", 3);
+        nodes.succeed(1, "stream", "backup", "SHOWN", backup, "--no-progress");
+        nodes.succeed(1, "stream", "rm", "SHOWN", "-f");
+        nodes.succeed(1, "stream", "restore", backup, "--no-progress");
+        nodes.awaitWhole(0, "SHOWN", 3);
+        assertThat(nodes.succeed(2, "stream", "info", "SHOWN", "--json"))
+                .contains("\"num_replicas\": 1,")
+                .doesNotContain("_nats.replicas");
+    }
+
+    @Test
     void theBenchmarksOfAsynchronousAndFastPublishingRun() {
         nodes.succeed(
                 1, "bench", "js", "pub", "async", "b", "--create", "--maxbytes=10MB", "--msgs=500", "--no-progress");
