@@ -116,7 +116,7 @@ final class Retention {
     private boolean trim(int most) {
         StreamConfig config = stream.config();
         if (features.holder() != null && stream.safeRules() && config.maxMsgs() <= 0) {
-            // The leader of an MQTT queue chooses what goes for max_bytes.
+            // The leader of a queue of sessions chooses what goes for max_bytes.
             return true;
         }
         for (int left = most; config.discard() == DiscardPolicy.OLD && exceeds(config, store.state()); left--) {
