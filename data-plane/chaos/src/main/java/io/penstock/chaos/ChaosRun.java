@@ -106,7 +106,7 @@ final class ChaosRun {
                 small.stop();
                 republishing.stop();
                 archived.ifPresent(ArchiveLoad::stop);
-                delayed.ifPresent(DelayedJobs::finish);
+                check(() -> delayed.ifPresent(DelayedJobs::finish), violations);
                 // The neighbours first: the workload's check makes other nodes lead.
                 check(neighbour::check, violations);
                 check(full::check, violations);

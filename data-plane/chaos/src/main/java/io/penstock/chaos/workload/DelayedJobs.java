@@ -17,8 +17,10 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -32,6 +34,11 @@ public final class DelayedJobs {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration DRAIN = Duration.ofSeconds(90);
 
+    /** By how many milliseconds cancellations precede their job's time, in turn. Those near 0 race with the firing. */
+    private static final List<Integer> CANCEL_LEADS = List.of(8_000, 1_000, 150, 100, 50, 0, -500);
+
+    private record Cancellation(Instant at, String job) {}
+
     private final ChaosCluster cluster;
     private final Violations violations;
     private final boolean trueTime;
@@ -40,6 +47,10 @@ public final class DelayedJobs {
     private final Routine publisher;
     private final Routine worker;
     private String inbox;
+
+    // The publisher's thread owns these until it has stopped.
+    private final Queue<Cancellation> cancellations = new PriorityQueue<>(Comparator.comparing(Cancellation::at));
+    private int tooLate;
 
     /** @param trueTime whether the fault leaves the clocks alone */
     public DelayedJobs(ChaosCluster cluster, boolean trueTime, Violations violations) {
@@ -66,7 +77,7 @@ public final class DelayedJobs {
         worker.start();
     }
 
-    /** Jobs are due within 8 s. A cancellation follows its job by 1 to 37 rounds, so some come too late. */
+    /** Jobs are due within 8 s. Every fourth gets a cancellation. */
     private void publish(Connection nats, int round) {
         String name = "job" + round;
         Instant due = Instant.now().plusMillis(round * 733L % 8_000);
@@ -74,24 +85,27 @@ public final class DelayedJobs {
         jobs.put(name, new Job(due, Outcome.UNKNOWN));
         if (isAck(send(nats, "delayed.at." + name, schedule.add("Nats-Msg-Id", name), name))) {
             jobs.put(name, new Job(due, Outcome.SCHEDULED));
+            if (round % 4 == 3) {
+                int lead = CANCEL_LEADS.get(round / 4 % CANCEL_LEADS.size());
+                cancellations.add(new Cancellation(due.minusMillis(lead), name));
+            }
         }
-        if (round % 4 == 0) {
-            cancel(nats, "job" + (round - 1 - round % 40));
+        // One in a round, so that a round ends soon while the cluster is down.
+        if (!cancellations.isEmpty() && cancellations.element().at().isBefore(Instant.now())) {
+            cancel(nats, cancellations.remove().job());
         }
     }
 
     private void cancel(Connection nats, String name) {
-        Job job = jobs.get(name);
-        if (job == null || job.outcome() != Outcome.SCHEDULED) {
-            return;
-        }
         Headers headers = new Headers()
                 .add("Nats-Scheduler", "delayed.at." + name)
                 .add("Nats-Schedule-Next", "purge")
                 .add("Nats-Msg-Id", "cancel-" + name);
         JsonNode answer = send(nats, "delayed.run", headers, "");
-        if (answer.at("/error/err_code").asInt() != NOT_PENDING) {
-            jobs.put(name, new Job(job.due(), isAck(answer) ? Outcome.CANCELLED : Outcome.UNKNOWN));
+        if (answer.at("/error/err_code").asInt() == NOT_PENDING) {
+            tooLate++;
+        } else {
+            jobs.put(name, new Job(jobs.get(name).due(), isAck(answer) ? Outcome.CANCELLED : Outcome.UNKNOWN));
         }
     }
 
@@ -161,9 +175,14 @@ public final class DelayedJobs {
         long cancelled = jobs.values().stream()
                 .filter(job -> job.outcome() == Outcome.CANCELLED)
                 .count();
-        System.err.printf("  %d schedules, %d cancelled, %d runs%n", jobs.size(), cancelled, runs.size());
+        System.err.printf(
+                "  %d schedules, %d cancelled, %d cancelled too late, %d runs%n",
+                jobs.size(), cancelled, tooLate, runs.size());
         if (runs.isEmpty()) {
             violations.stuck("no schedule fired");
+        }
+        if (cancelled == 0) {
+            violations.stuck("no schedule was cancelled");
         }
     }
 }
