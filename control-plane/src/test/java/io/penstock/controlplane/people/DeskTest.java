@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.PlanTest;
 import io.penstock.controlplane.olddata.UnclaimedHolds;
+import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
@@ -21,6 +22,7 @@ import io.penstock.support.sql.Sql;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.sql.SQLException;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -29,6 +31,8 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What staff read of organisations and people, and do to them. */
 @QuarkusTest
@@ -342,6 +346,27 @@ class DeskTest extends PlanTest {
         PostgresResource.force("update organization set held_since = now() where id = '" + tenant.org() + "'");
         bean(UnclaimedHolds.class).round();
         await(claimed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "account.failover",
+                "failback.run",
+                "republish.run",
+                "republish.values",
+                "connector.cleanup",
+                "object.upload"
+            })
+    void workThatRemovesDataWaitsUnderAHold(String kind) {
+        hold();
+        bean(Tenancy.class).runAs(tenant.org(), scope -> {
+            bean(DueTasks.class).add(scope, kind, tenant.account(), tenant.account(), Instant.now());
+            return null;
+        });
+        String postponed = "due_task where kind = '" + kind + "' and ref = '" + tenant.account()
+                + "' and attempts = 0 and due_at > now() + interval '8 minutes'";
+        await(() -> count(postponed) == 1);
     }
 
     private void hold() {

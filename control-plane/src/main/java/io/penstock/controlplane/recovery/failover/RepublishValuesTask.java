@@ -17,6 +17,11 @@ class RepublishValuesTask implements DueHandler {
     }
 
     @Override
+    public boolean removesData() {
+        return republish.removesData();
+    }
+
+    @Override
     public String kind() {
         return RepublishTask.VALUES_TASK;
     }

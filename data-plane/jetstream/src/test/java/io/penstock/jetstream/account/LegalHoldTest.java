@@ -58,6 +58,32 @@ class LegalHoldTest {
     }
 
     @Test
+    void noFiringPushesAMessageOut() {
+        node.start().create("S", "'subjects':['s.*'],'allow_msg_schedules':true,'max_msgs':2");
+        node.publish("s.plan", "plan", "Nats-Schedule", "@every 10s", "Nats-Schedule-Target", "s.due");
+        node.publish("s.due", "kept");
+        claim("penstock-restriction:stop_all:legal", "penstock.legal_hold");
+        node.loop.advance(60 * SECOND);
+        assertThat(node.payloads("S")).containsExactly("plan", "kept");
+    }
+
+    @Test
+    void aMirrorFollowsNoDeletionUntilTheHoldEnds() {
+        node.start().create("S", "");
+        node.create("M", "'mirror':{'name':'S'}");
+        node.publish("S", "kept");
+        node.loop.advance(10 * SECOND);
+        claim("penstock.legal_hold");
+        node.api("STREAM.MSG.DELETE.S", "{\"seq\":1}");
+        node.loop.advance(60 * SECOND);
+        assertThat(node.payloads("M")).containsExactly("kept");
+
+        claim();
+        node.loop.advance(10 * SECOND);
+        assertThat(node.payloads("M")).isEmpty();
+    }
+
+    @Test
     void anMqttSessionStays() {
         node.start();
         new TestingAttachment(node.hosts, node.loop::advance, "device").session.detach(true, 10);
