@@ -350,7 +350,9 @@ final class MessageIntake {
     /** The message of a schedule that ends goes with it, or a consumer would take it for the job. */
     private void unschedule(String subject) {
         long sequence = stream.scheduleOn(subject);
-        if (sequence > 0 && stream.keepsSchedules()) {
+        // A mirror that is a queue has no worker that would remove it.
+        boolean queue = stream.safeRules() && stream.config().retention() != RetentionPolicy.LIMITS;
+        if (sequence > 0 && (stream.keepsSchedules() || queue)) {
             stream.remove(sequence, subject, false);
         } else {
             stream.unscheduling(sequence);

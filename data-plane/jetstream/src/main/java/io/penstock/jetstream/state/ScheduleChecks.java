@@ -7,6 +7,8 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.DamagedMessageException;
+import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 
 /** The refusals that keep a stream's word on its schedules. Each answers null when nothing stands against the message. */
@@ -29,7 +31,27 @@ final class ScheduleChecks {
     /** Refuses a schedule whose implied roll-up would remove ordinary messages. */
     static ApiError subject(StreamMessages stream, PublishHeaders headers, String subject) {
         boolean implied = stream.keepsSchedules() && headers.schedule && headers.rollup == null;
-        return implied && stream.lastOn(subject) != stream.scheduleOn(subject) ? SUBJECT_IN_USE : null;
+        long last = implied ? stream.lastOn(subject) : 0;
+        return last == 0 || stream.keeps(last) || isRemainder(stream, last) ? null : SUBJECT_IN_USE;
+    }
+
+    /** Whether a message is only what an earlier schedule left: a delete marker, or a promoted mirror's copy of it. */
+    private static boolean isRemainder(StreamMessages stream, long sequence) {
+        StreamStore store = stream.store();
+        try {
+            // Replicas differ in which archived messages they can read.
+            if (store.archivedBytes() > 0) {
+                return store.isDeleteMarker(sequence);
+            }
+            StoredMessage message = store.load(sequence);
+            return message.isDeleteMarker() || Schedule.of(message.headers()).isComplete();
+        } catch (DamagedMessageException e) {
+            if (stream.replicated()) {
+                // The other replicas can read it, so this one has to stop and fetch a copy.
+                throw e;
+            }
+            return false;
+        }
     }
 
     /**

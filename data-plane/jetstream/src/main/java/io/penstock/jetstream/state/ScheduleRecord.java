@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.schedule.Timing;
 import io.penstock.storage.StoredMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,9 @@ import java.util.List;
  * zone and reads no message.
  */
 public final class ScheduleRecord {
+    /** A firing that the stream refuses is due again after this time. It is a rule of applying. */
+    private static final long REFUSED_PAUSE_NANOS = 60 * Timing.SECOND;
+
     /**
      * What became of a record.
      *
@@ -80,6 +84,9 @@ public final class ScheduleRecord {
                 PublishResult result = new PublishResult();
                 stream.intake().derive(0, now, now, target, message, result);
                 fired.add(result);
+                if (result.error != null && stream.messages().keepsSchedules()) {
+                    index.put(sequence, Math.min(next, now + REFUSED_PAUSE_NANOS));
+                }
             }
         }
         return new Result(fired);

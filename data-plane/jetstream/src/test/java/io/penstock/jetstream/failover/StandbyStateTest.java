@@ -91,6 +91,26 @@ class StandbyStateTest extends TestingFailover {
         assertThat(work(east, "S.c", 9)).containsExactly("kept");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"workqueue", "interest"})
+    void aScheduleThatAWorkerHasPassedFiresOnceAfterThePromotion(String retention) {
+        mirrored("S", ",'allow_msg_schedules':true,'retention':'" + retention + "'");
+        west.consumer("S", "c", "");
+        String at = "@at " + GoTime.format(regions.loop.now() + 120 * SECOND);
+        west.json("s.cancelled", "cancelled", "Nats-Schedule", at, "Nats-Schedule-Target", "s.a");
+        west.json("s.kept", "kept", "Nats-Schedule", at, "Nats-Schedule-Target", "s.a");
+        west.json("s.a", "now");
+        assertThat(work(west, "S.c", 9)).containsExactly("now");
+        west.json("s.ahead", "ahead", "Nats-Schedule", at, "Nats-Schedule-Target", "s.a");
+        settle();
+        west.json("s.a", "", "Nats-Scheduler", "s.cancelled", "Nats-Schedule-Next", "purge");
+        promote();
+        assertThat(work(east, "S.c", 9)).isEmpty();
+        regions.run(120 * SECOND);
+        assertThat(work(east, "S.c", 9)).containsExactly("kept", "ahead");
+        assertThat(east.messages("S")).isZero();
+    }
+
     @Test
     void keepsUpWithAQueueOfOneJobASubject() {
         withLimits("'discard':'new','discard_new_per_subject':true,'max_msgs_per_subject':1", QUEUE);

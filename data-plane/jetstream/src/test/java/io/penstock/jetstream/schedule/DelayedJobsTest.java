@@ -179,6 +179,79 @@ class DelayedJobsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"workqueue", "interest"})
+    void aMirrorThatIsAQueueGivesTheJobOnceAndNotEarly(String retention) {
+        node.create("O", BASE);
+        assertThat(error(node.create("S", "'mirror':{'name':'O'},'retention':'" + retention + "'")))
+                .isZero();
+        consumer("W", "");
+        delay("a", 60);
+        node.loop.advance(30 * SECOND);
+        assertThat(work("W")).isEmpty();
+        node.loop.advance(31 * SECOND);
+        assertThat(work("W")).containsExactly("a");
+        assertThat(node.payloads("S")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'sources':[{'name':'O','filter_subject':'jobs.run'}]",
+                "'sources':[{'name':'O'}]",
+                "'mirror':{'name':'O'}"
+            })
+    void aCopyOfAQueueDoesNotRemoveTheSchedulesBeforeAFiring(String copy) {
+        node.create("O", BASE + ",'retention':'workqueue'");
+        node.create("S", copy);
+        consumer("W", "jobs.run");
+        for (int left = 3; left > 0; left--) {
+            delay("j" + left, left * 30L);
+        }
+        node.loop.advance(100 * SECOND);
+        assertThat(work("W")).containsExactly("j1", "j2", "j3");
+    }
+
+    @Test
+    void aPromotedMirrorTakesAScheduleWhereAnEarlierOneHasFired() {
+        node.create("O", BASE);
+        node.create("S", "'mirror':{'name':'O'}");
+        consumer("W", "");
+        delay("a", 10);
+        node.loop.advance(15 * SECOND);
+        node.api("STREAM.DELETE.O", "");
+        node.update("S", BASE);
+        assertThat(error(delay("a", 10))).isZero();
+        node.loop.advance(15 * SECOND);
+        assertThat(work("W")).containsExactly("a", "a");
+    }
+
+    @Test
+    void theMarkerOfAnExpiredScheduleDoesNotBlockItsSubject() {
+        stream("'allow_msg_ttl':true,'subject_delete_marker_ttl':" + 60 * SECOND);
+        schedule("a", "@every 50s", "Nats-TTL", "60s");
+        node.loop.advance(61 * SECOND);
+        assertThat(node.payloads("S")).containsExactly("a", "");
+        assertThat(error(delay("a", 10))).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFiringThatTheStreamRefusesWaitsUntilItFits(boolean repeats) {
+        String queue = BASE + ",'retention':'workqueue'";
+        node.create("S", queue);
+        consumer("W", "");
+        assertThat(error(repeats ? schedule("a", "@every 1h") : delay("a", 3600)))
+                .isZero();
+        node.update("S", queue + ",'max_msg_size':10");
+        node.loop.advance(3700 * SECOND);
+        assertThat(work("W")).isEmpty();
+        node.crash();
+        node.update("S", queue);
+        node.loop.advance(300 * SECOND);
+        assertThat(work("W")).containsExactly("a");
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"'max_msgs':10", "'max_bytes':1000"})
     void aBurstDoesNotRemoveTomorrowsJob(String limit) {
         stream("'retention':'workqueue'," + limit);

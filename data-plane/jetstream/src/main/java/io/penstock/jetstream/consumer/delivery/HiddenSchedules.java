@@ -99,9 +99,8 @@ final class HiddenSchedules {
             return false;
         }
         boolean counted = isCounted(message.sequence());
-        // A mirror also keeps the schedules that have fired.
-        boolean schedule = counted || (config.retention() == RetentionPolicy.LIMITS && hasPattern(message));
-        if (!schedule || !hides(consumer, message::headers)) {
+        // A mirror's schedules are not counted, and it may keep those that have fired.
+        if (!(counted || hasPattern(message)) || !hides(consumer, message::headers)) {
             return false;
         }
         count -= counted ? 1 : 0;
