@@ -89,7 +89,10 @@ public interface Connection {
     /** Runs a task on the connection's event loop, after the changes that this thread has asked for. */
     void onLoop(Runnable task);
 
-    /** Stops its input and output at once, without work for its event loop. The caller must close it later. */
+    /**
+     * Stops its input and output at once, without work for its event loop. A NATS client may still get the answer to its last
+     * request. The caller must close it later.
+     */
     void silence();
 
     boolean isSilenced();

@@ -120,10 +120,18 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         recheckAll(home, placed);
     }
 
-    /** Rights end at once. Only the full checks and the closing are paced. */
+    /**
+     * Rights end at once. Only the full checks and the closing are paced. A silenced client cannot know that its publishes are
+     * dropped, so those are closed first, and the first slice is silenced only when its close is under way.
+     */
     private void recheckAll(String turn, List<Connection> connections) {
-        connections.stream().filter(this::hasLostAccess).forEach(Connection::silence);
-        rechecks.add(turn, connections);
+        List<Connection> lost = connections.stream().filter(this::hasLostAccess).toList();
+        lost.stream().skip(Rechecks.SLICE).forEach(Connection::silence);
+        for (Connection connection : lost.subList(0, Math.min(lost.size(), Rechecks.SLICE))) {
+            recheckNow(connection);
+            connection.silence();
+        }
+        rechecks.add(turn, Stream.concat(lost.stream(), connections.stream()).toList());
     }
 
     /** The checks that need no parsing, and so can run for all connections in one go. */

@@ -111,11 +111,20 @@ public abstract class AccountConnection extends SocketConnection implements Boun
 
     @Override
     public final void close(ClosedReason reason) {
-        onLoop(() -> closeOnLoop(reason, isClosing() ? null : lastWord(reason, null)));
+        close(reason, null);
     }
 
     @Override
     public final void close(ClosedReason reason, String error) {
-        onLoop(() -> closeOnLoop(reason, isClosing() ? null : lastWord(reason, error)));
+        onLoop(() -> closeWith(reason, error));
+    }
+
+    /**
+     * Closes on the loop.
+     *
+     * @param error null if the close has no text
+     */
+    protected void closeWith(ClosedReason reason, String error) {
+        closeOnLoop(reason, isClosing() ? null : lastWord(reason, error));
     }
 }

@@ -35,6 +35,7 @@ public final class ClientConnection extends UserConnection {
     final AckTimes acks = context.node().identity().cluster() == null ? null : new AckTimes(System::nanoTime);
 
     final ClientPulls pulls;
+    final LastAnswer lastAnswer;
     final WorkerHolds workerHolds;
     private final HoldTicker holdTicker;
 
@@ -50,6 +51,7 @@ public final class ClientConnection extends UserConnection {
     public ClientConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
         super(context, lane, channel, info);
         this.pulls = new ClientPulls(this);
+        this.lastAnswer = new LastAnswer(context.routers().lanes(), lane);
         this.workerHolds = new WorkerHolds(lane.loop);
         this.holdTicker = new HoldTicker(lane.loop, workerHolds, this::whileHolding);
         this.session = new ClientSession(this);
@@ -96,6 +98,7 @@ public final class ClientConnection extends UserConnection {
         if (inbox != null) {
             message.setReply(inbox);
         }
+        lastAnswer.arrived(message);
     }
 
     @Override
@@ -176,12 +179,31 @@ public final class ClientConnection extends UserConnection {
     }
 
     @Override
-    protected byte[] lastWord(ClosedReason reason, String error) {
-        boolean loginEnded = error != null
-                && account() != null
-                && (reason == ClosedReason.REVOKED || reason == ClosedReason.AUTHENTICATION_FAILURE);
-        return super.lastWord(
-                reason, loginEnded ? ErrorText.loginEnded(error, request().language()) : error);
+    protected void closeWith(ClosedReason reason, String error) {
+        boolean refused = reason == ClosedReason.REVOKED || reason == ClosedReason.AUTHENTICATION_FAILURE;
+        if (!isConnected() || !(refused || reason == ClosedReason.AUTHENTICATION_EXPIRED)) {
+            super.closeWith(reason, error);
+            return;
+        }
+        String text = refused && error != null ? ErrorText.loginEnded(error, request().language()) : error;
+        silence();
+        lastAnswer.thenClose(() -> super.closeWith(reason, text));
+    }
+
+    @Override
+    public void silence() {
+        silenceMessages();
+    }
+
+    @Override
+    public boolean takesLastAnswer(Envelope message) {
+        return isSilenced() && !isClosing() && lastAnswer.passes(message);
+    }
+
+    /** A client that goes on sending would lose more by the wait than it gains. */
+    @Override
+    protected void inputDropped() {
+        lastAnswer.closeNow();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.routing.AuthorityRules;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.MqttMarks;
 import io.penstock.broker.trace.MessageTraces;
@@ -104,8 +105,15 @@ final class NatsPublisher implements Consumer<byte[]> {
         if (!message.replySlice().isEmpty()) {
             connection.pulls.note(message);
         }
+        boolean asks = !message.replySlice().isEmpty() && !AuthorityRules.isPull(message);
+        if (asks) {
+            connection.lastAnswer.asked(message.replySlice());
+        }
         int receivers = publisher.route(message);
         if (receivers == 0) {
+            if (asks) {
+                connection.lastAnswer.unanswerable();
+            }
             publisher.countUnrouted(message.subjectSlice());
             if (message.pull() != null) {
                 connection.pulls.unrouted(message);

@@ -18,6 +18,11 @@ public interface ClientEndpoint extends Connection {
     /** Whether a message may be delivered now; see {@link SocketConnection#takesMore}. */
     boolean takesMore(Lane from, SocketConnection publisher);
 
+    /** Whether a silenced client still gets this message, because it answers what the client sent before. */
+    default boolean takesLastAnswer(Envelope message) {
+        return false;
+    }
+
     /**
      * Adds a message to the lane's output for this client.
      *

@@ -415,7 +415,7 @@ public final class Envelope implements RoutedMessage {
         return choices;
     }
 
-    int subjectHash() {
+    public int subjectHash() {
         return subjectHash;
     }
 

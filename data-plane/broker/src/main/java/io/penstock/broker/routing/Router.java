@@ -396,7 +396,8 @@ public final class Router {
         if (pulls != null && endsAtNode(message, pulls, target)) {
             return 1;
         }
-        if (!receiver.takesMore(lane, message.publisherSocket()) || (pulls != null && !isPulled(message, pulls))) {
+        boolean takes = receiver.takesMore(lane, message.publisherSocket()) || receiver.takesLastAnswer(message);
+        if (!takes || (pulls != null && !isPulled(message, pulls))) {
             if (held) {
                 message.held().missedWorker();
             }

@@ -102,7 +102,9 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
     @Override
     public final void channelRead(ChannelHandlerContext context, Object message) {
         try {
-            if (message instanceof ByteBuf bytes && !connection.isClosing() && !connection.isSilenced()) {
+            if (connection.isSilenced()) {
+                connection.inputDropped();
+            } else if (message instanceof ByteBuf bytes && !connection.isClosing()) {
                 lane.beginBurst(connection);
                 connection.heard(lane.now());
                 while (bytes.isReadable() && !connection.isClosing()) {

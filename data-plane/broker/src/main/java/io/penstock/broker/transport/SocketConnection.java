@@ -40,7 +40,7 @@ public abstract class SocketConnection {
     /** Whether output is dropped, because the connection is being cut off or its socket is gone. */
     private volatile boolean refusing;
 
-    /** Whether input is dropped too, because the user has lost its rights. */
+    /** Whether input is dropped and no new message is taken, because the user has lost its rights. */
     private volatile boolean silenced;
 
     private final InputMemory inputMemory;
@@ -138,7 +138,7 @@ public abstract class SocketConnection {
      * @param publisher null when the message is not from a client of this node
      */
     public boolean takesMore(Lane from, SocketConnection publisher) {
-        return !closing && !refusing && backpressure.admits(from, publisher);
+        return !closing && !refusing && !silenced && backpressure.admits(from, publisher);
     }
 
     /** It was stalled for the sake of a receiver that lags. */
@@ -283,10 +283,18 @@ public abstract class SocketConnection {
     }
 
     /** Drops all further input and output, except for the last word; from any thread. */
-    public final void silence() {
-        silenced = true;
+    public void silence() {
+        silenceMessages();
         refusing = true;
     }
+
+    /** Drops all further input and makes {@link #takesMore} refuse, but writes what is handed over; from any thread. */
+    protected final void silenceMessages() {
+        silenced = true;
+    }
+
+    /** The silenced peer has sent more. */
+    protected void inputDropped() {}
 
     public final boolean isSilenced() {
         return silenced;

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LiveUpdateTest {
     @TempDir
@@ -166,6 +167,57 @@ class LiveUpdateTest {
             push(account().revocations(Map.of(user.publicKey(), now() + 1)).build());
             assertThat(byAccount.next()).isEqualTo("-ERR '" + revoked + "'");
             assertThat(byAccount.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void aRevokedClientGetsTheAnswersToWhatItHadSentAndNothingElse() throws Exception {
+        String ack = "{\"stream\":\"orders\",\"seq\":1}";
+        push(account().build());
+        try (TestingWire service = admitted(account);
+                TestingWire client = admitted(key)) {
+            ask(service, client, "_INBOX.c.1", "_INBOX.c.2");
+            push(account().signingKeys(List.of()).build());
+
+            service.publish("news", "", "secret");
+            service.publish("_INBOX.c.other", "", "secret");
+            service.publish("_INBOX.c.1", "", ack);
+            service.publish("_INBOX.c.2", "", "done");
+            service.publish("_INBOX.c.2", "", "secret");
+            assertThat(client.message().payload()).isEqualTo(ack);
+            assertThat(client.message().payload()).isEqualTo("done");
+            assertThat(client.next()).isEqualTo("-ERR 'Authorization Violation'");
+            assertThat(client.isClosed()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nobody answers", "it sends more", "its reply subject is no inbox"})
+    void aRevokedClientThatAwaitsAnAnswerHasNoRights(String course) throws Exception {
+        push(account().build());
+        try (TestingWire service = admitted(account);
+                TestingWire client = admitted(key)) {
+            ask(service, client, course.endsWith("no inbox") ? "news" : "_INBOX.c.1");
+            push(account().signingKeys(List.of()).build());
+
+            service.publish("news", "", "secret");
+            if (course.equals("it sends more")) {
+                client.publish("orders", "", "late");
+            }
+            assertThat(client.next()).isEqualTo("-ERR 'Authorization Violation'");
+            assertThat(client.isClosed()).isTrue();
+            assertThat(service.isQuiet()).isTrue();
+        }
+    }
+
+    /** Sends one request for each reply subject, from a client that listens to more than its answers. */
+    private static void ask(TestingWire service, TestingWire client, String... replies) throws Exception {
+        service.send("SUB orders 1");
+        service.flush();
+        client.send("SUB _INBOX.c.* 1\r\nSUB news 2");
+        for (String reply : replies) {
+            client.publish("orders", reply, "");
+            assertThat(service.message().reply()).isEqualTo(reply);
         }
     }
 

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 
 /** Checks an account's connections in slices, so that a large account does not delay others. For one thread. */
 public final class Rechecks<T> {
-    static final int SLICE = 16;
+    public static final int SLICE = 16;
 
     private final Consumer<T> check;
     private final BiConsumer<T, Runnable> onLoop;
