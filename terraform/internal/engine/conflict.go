@@ -153,7 +153,7 @@ func (e *Env) repeat(ctx context.Context, waitsFor func(error) bool, try func() 
 
 const (
 	orderHint  = "If another resource of this configuration makes room for this one, Terraform did not run it in time. Name it in depends_on."
-	neededHint = "It stays in the state. Keep it in the configuration for one apply that frees it from what needs it, then remove it. " +
+	neededHint = "It stays in the state. If this plan also changes the resources that need it, apply those first with -target. " +
 		"To replace it, set create_before_destroy and another name."
 )
 

@@ -66,6 +66,36 @@ func TestAWebhookSecretIsStoredOnRequestAndReplacedWithItsKeepers(t *testing.T) 
 	}})
 }
 
+func TestCreateBeforeDestroyFreesAndDeletesAChannelInOneApply(t *testing.T) {
+	f := serve(t)
+	const rule = `
+resource "penstock_alert_rule" "r" {
+  account  = penstock_account.a.id
+  name     = "all"
+  channels = [%s]
+}`
+	const channel = `
+resource "penstock_notification_channel" "c" {
+  name  = "ops"
+  type  = "email"
+  email = "ops@example.com"
+  lifecycle { create_before_destroy = true }
+}`
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: f.with(accountBase+channel+rule, "penstock_notification_channel.c.id")},
+		{Config: f.with(accountBase+rule, ""), PreConfig: func() {
+			f.Before("DELETE", "/notification-channels/", func() {
+				if len(f.Calls("PATCH", "/alert-rules/")) == 0 {
+					t.Error("the channel was deleted before its rule was changed")
+				}
+			})
+		}},
+	}})
+	if len(f.Calls("DELETE", "/notification-channels/")) == 0 {
+		t.Error("the channel was not deleted")
+	}
+}
+
 func TestAChannelInUseStaysInTheStateUntilItIsDeleted(t *testing.T) {
 	f := serve(t)
 	const channel = `

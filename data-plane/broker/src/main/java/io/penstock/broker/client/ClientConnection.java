@@ -185,7 +185,8 @@ public final class ClientConnection extends UserConnection {
             super.closeWith(reason, error);
             return;
         }
-        String text = refused && error != null ? ErrorText.loginEnded(error, request().language()) : error;
+        String text =
+                refused && error != null ? ErrorText.loginEnded(error, request().language()) : error;
         silence();
         lastAnswer.thenClose(() -> super.closeWith(reason, text));
     }

@@ -77,7 +77,8 @@ final class LastAnswer {
         if (hash == NONE) {
             return false;
         }
-        if (isPublishAck(message) || (message.subjectHash() == hash && AuthorityRules.isInbox(message.subjectSlice()))) {
+        if (isPublishAck(message)
+                || (message.subjectHash() == hash && AuthorityRules.isInbox(message.subjectSlice()))) {
             passed = true;
             return true;
         }
