@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -42,6 +43,7 @@ public final class Main implements Callable<Integer> {
     private static final int FAILED = 1;
     private static final int OBSTACLES = 3;
     private static final int MAX_REPLICAS = 5;
+    private static final Duration QUEUE_SETTLE = Duration.ofSeconds(2);
 
     @Spec
     private CommandSpec spec;
@@ -101,8 +103,9 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--settle",
             paramLabel = "TIME",
-            defaultValue = "2s",
-            description = "How long workers get to acknowledge before writes stop. Default: 2s.")
+            description =
+                    "How long to wait for the workers' next acknowledgement before writes stop. Default: --timeout."
+                            + " A queue waits this long in any case, by default 2s.")
     private Duration settle;
 
     @Option(
@@ -193,7 +196,14 @@ public final class Main implements Callable<Integer> {
             }
             Mover mover = new Mover(
                     new CutOver.Setting(
-                            origin, target, link, settle, old.canPauseConsumers(), allowRepeats, report::say),
+                            origin,
+                            target,
+                            link,
+                            Objects.requireNonNullElse(settle, QUEUE_SETTLE),
+                            Objects.requireNonNullElse(settle, timeout),
+                            old.canPauseConsumers(),
+                            allowRepeats,
+                            report::say),
                     report);
             if (setup != null) {
                 mover.link(setup, linkTimeout);

@@ -32,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -414,11 +416,33 @@ class MoveInWireTest {
                 .isNotNull();
         assertThat(run(_ -> {}, "--replicas=1", "--stream=QUIET").output())
                 .contains("QUIET > stuck: it waits for 1 acknowledgement", "QUIET works at the origin as before");
+        moveWithDefaultsWhileAWorkerIsSlow();
         succeed("--replicas=1", "--allow-repeats");
 
         assertThat(bodies(fetch(target, "QUIET", "late", 2))).containsOnlyKeys(6L, 7L);
         Map<Long, String> acknowledged = orders.finish();
         assertThat(stored(target, "ORDERS")).isEqualTo(acknowledged);
+    }
+
+    /** The worker has finished the second of two jobs, and needs three more seconds for the first. */
+    private void moveWithDefaultsWhileAWorkerIsSlow() throws Exception {
+        create(origin, "BUSY", "'subjects':['busy']");
+        declare(origin, "BUSY", "slow", "");
+        publish("busy", 3);
+        List<Message> jobs = fetch(origin, "BUSY", "slow", 2);
+        jobs.getLast().ackSync(PATIENCE);
+        List<String> defaults = arguments("--replicas=1", "--stream=BUSY").stream()
+                .filter(argument -> !argument.startsWith("--settle"))
+                .toList();
+
+        TestingCommand run = TestingCommand.run(defaults, line -> {
+            if (line.startsWith("BUSY: waiting for 1 acknowledgement")) {
+                CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS).execute(jobs.getFirst()::ack);
+            }
+        });
+
+        assertThat(run.exit()).as(run.output()).isZero();
+        assertThat(bodies(fetch(target, "BUSY", "slow", 1))).containsOnlyKeys(3L);
     }
 
     /** A cluster reports the ack floor 0 while the first delivery is not acknowledged. */

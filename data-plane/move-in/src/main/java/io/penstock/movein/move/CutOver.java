@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  */
 public final class CutOver {
     /**
-     * @param settle how long workers get to finish their messages
+     * @param settle how long a queue waits in any case
+     * @param ackPatience how long to wait for the workers' next acknowledgement
      * @param pausesConsumers whether the origin can pause them
      * @param allowsRepeats whether to go on although finished messages come again
      */
@@ -26,6 +27,7 @@ public final class CutOver {
             Server target,
             Link link,
             Duration settle,
+            Duration ackPatience,
             boolean pausesConsumers,
             boolean allowsRepeats,
             Consumer<String> say) {}
@@ -62,6 +64,7 @@ public final class CutOver {
     public void run(Map<String, Optional<Duration>> pauses) {
         try {
             waiting.forEach(HandOver::pauseConsumers);
+            waiting.forEach(HandOver::awaitWorkers);
             if (!waiting.isEmpty() && !setting.link.await(setting.target.timeout())) {
                 throw new MoveException("the link is down");
             }

@@ -35,6 +35,7 @@ final class HandOver {
     private final Mirror mirror;
 
     private HeldRepublish held;
+    private boolean paused;
 
     /** The origin's info when its writes were stopped. */
     private JsonNode stopped;
@@ -70,10 +71,17 @@ final class HandOver {
     }
 
     void pauseConsumers() {
-        // A queue waits the whole time, so that it still has the ids that publishers may repeat.
-        if (!move.isWithoutWrites()
-                && setting.pausesConsumers()
-                && origin.pauseConsumers(setting.settle(), move.isQueue())) {
+        paused = !move.isWithoutWrites() && setting.pausesConsumers() && origin.pauseConsumers();
+    }
+
+    /** What a worker finishes at the origin after the cut-over would run again at the target. */
+    void awaitWorkers() {
+        if (paused) {
+            // A queue waits the whole time, so that it still has the ids that publishers may repeat.
+            origin.awaitAcks(
+                    move.isQueue() ? setting.settle() : Duration.ZERO,
+                    setting.ackPatience(),
+                    pending -> say("waiting for " + Amounts.count(pending, "acknowledgement")));
             say("consumers paused at the origin");
         }
     }
@@ -126,7 +134,7 @@ final class HandOver {
     void completeCopy() {
         if (setting.pausesConsumers()) {
             // An application may have created a consumer since the others were paused.
-            origin.pauseConsumers(Duration.ZERO, false);
+            origin.pauseConsumers();
         }
         if (mirror != null) {
             mirror.complete();

@@ -12,6 +12,7 @@ import io.penstock.protocol.jetstream.JsError;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,29 +41,41 @@ final class OriginStream {
                 .toList();
     }
 
-    /**
-     * Pauses the consumers and gives their workers time to acknowledge.
-     *
-     * @param whole whether to wait also when nothing is pending
-     * @return whether the stream has any
-     */
-    boolean pauseConsumers(Duration settle, boolean whole) {
+    /** Answers whether the stream has any. */
+    boolean pauseConsumers() {
         List<JsonNode> consumers = consumers();
         for (JsonNode consumer : consumers) {
             if (!consumer.path("paused").asBoolean()) {
                 TargetConsumers.pause(origin, consumer, Marks.PAUSED_UNTIL.toString());
             }
         }
-        Deadline deadline = Deadline.in(settle);
-        while (!consumers.isEmpty() && (whole || awaitsAcks()) && deadline.pause(POLL)) {
-            // The workers are finishing what they have.
-        }
         return !consumers.isEmpty();
     }
 
-    private boolean awaitsAcks() {
+    /**
+     * Waits until the workers have finished what they hold, or none has acknowledged anything for {@code patience}.
+     *
+     * @param least how long to wait also when nothing is pending
+     * @param waiting is told how many acknowledgements are missing at first, if any
+     */
+    void awaitAcks(Duration least, Duration patience, LongConsumer waiting) {
+        Deadline earliest = Deadline.in(least);
+        Deadline silence = Deadline.in(patience);
+        long pending = pendingAcks();
+        if (pending > 0) {
+            waiting.accept(pending);
+        }
+        while ((pending > 0 && silence.pause(POLL)) || earliest.pause(POLL)) {
+            long left = pendingAcks();
+            silence = left < pending ? Deadline.in(patience) : silence;
+            pending = Math.min(pending, left);
+        }
+    }
+
+    private long pendingAcks() {
         return consumers().stream()
-                .anyMatch(consumer -> consumer.path("num_ack_pending").asLong() > 0);
+                .mapToLong(consumer -> consumer.path("num_ack_pending").asLong())
+                .sum();
     }
 
     /** Takes the stream's subjects away, unless an earlier run has. Answers its new info. */

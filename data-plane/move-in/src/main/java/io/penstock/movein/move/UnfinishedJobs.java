@@ -93,7 +93,7 @@ final class UnfinishedJobs {
                 throw new MoveException(
                         ("%s > %s: it waits for %s above sequence %d, and the origin does not tell which."
                                         + " The finished ones up to %d would come again. Let its workers finish or terminate"
-                                        + " them, raise --settle, or pass --allow-repeats")
+                                        + " them, or pass --allow-repeats")
                                 .formatted(
                                         stream,
                                         moment.name,
