@@ -1,4 +1,5 @@
 import type { Stream } from '../api/types';
+import { asCreated } from '../lib/as-created';
 import { streamCreateTabs } from '../lib/code-tabs';
 import { configValue } from '../lib/config-words';
 import { dateTime } from '../lib/format';
@@ -61,7 +62,7 @@ export function ConfigTab({ account, stream }: { account: string; stream: Stream
         <h2 className="h2" style={{ marginBottom: 12 }}>
           The same as code
         </h2>
-        <CodeTabs tabs={streamCreateTabs(account, briefConfig(fromStream(stream)), project.min_replicas, true)} label="The same stream as code" />
+        <CodeTabs tabs={streamCreateTabs(account, briefConfig(fromStream(asCreated(stream))), project.min_replicas, true)} label="The same stream as code" />
         <p style={{ marginTop: 14 }}>
           <GuardedLink needs="streams:write" to="/accounts/$account/streams/~new" params={{ account }} search={{ clone: stream.name }}>
             Clone stream

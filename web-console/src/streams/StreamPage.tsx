@@ -10,6 +10,7 @@ import { useRefresh, useStream } from '../api/queries';
 import { useCluster } from '../api/resources';
 import type { Stream } from '../api/types';
 import type { StreamSearch } from '../messages/search';
+import { asCreated } from '../lib/as-created';
 import { streamAddCommand } from '../lib/code-tabs';
 import { bytes, count, dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
@@ -169,7 +170,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
               <IconSend size={15} stroke={1.6} aria-hidden="true" />
               Publish
             </Button>
-            <CopyAs kind="stream" object={stream} what={`stream ${name}`} command={() => streamAddCommand(briefConfig(fromStream(stream)), project.min_replicas)} />
+            <CopyAs kind="stream" object={stream} what={`stream ${name}`} command={() => streamAddCommand(briefConfig(fromStream(asCreated(stream))), project.min_replicas)} />
             <GuardedLink needs="streams:write" to="/accounts/$account/streams/$stream/edit" params={{ account, stream: name }}>
               <IconPencil size={15} stroke={1.6} aria-hidden="true" />
               Edit

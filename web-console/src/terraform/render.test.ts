@@ -44,6 +44,11 @@ describe('a stream', () => {
     expect(resource).not.toContain('max_msgs');
     expect(resource).not.toContain('state');
   });
+  it('leaves out the mirror_direct that a backup has inherited', () => {
+    const mirror = (metadata: object) => render('stream', { ...stream, mirror: { name: 'O' }, mirror_direct: true, metadata }).resource;
+    expect(mirror({ '_nats.req.level': '0' })).not.toContain('mirror_direct');
+    expect(mirror({ '_nats.req.level': '0', '_nats.mirror.follows': 'true' })).toContain('mirror_direct');
+  });
   it('keeps a configured first sequence with all its digits', () => {
     expect(render('stream', { ...stream, first_seq: '9007199254740993' }).resource).toMatch(/first_seq += 9007199254740993\n/);
     expect(render('stream', { ...stream, first_seq: '0' }).resource).not.toContain('first_seq');

@@ -1,3 +1,4 @@
+import { asCreated } from '../lib/as-created';
 import { plainAmount } from '../lib/money';
 import { shell } from '../lib/shell';
 import { body, type References } from './attributes';
@@ -52,7 +53,7 @@ const KINDS = {
     label: (object) => (object.public_key === '*' ? 'all_users' : String(object.public_key).slice(0, 9)),
     importId: (object) => path(object.account_id, object.public_key),
   },
-  stream: { attributes: STREAM, label: name, importId: (object) => path(object.account_id, object.name), shape: (object) => (object.mirror ? { ...object, subjects: null } : object) },
+  stream: { attributes: STREAM, label: name, importId: (object) => path(object.account_id, object.name), shape: (object) => (object.mirror ? { ...asCreated(object), subjects: null } : object) },
   consumer: {
     attributes: CONSUMER,
     label: name,

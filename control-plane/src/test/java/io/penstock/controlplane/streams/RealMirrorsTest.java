@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.ApiTest;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.testing.ApiClient;
@@ -87,6 +88,27 @@ class RealMirrorsTest extends ApiTest {
         String again = created(tenant.accountPath() + "/stream-shares", wish).text("id");
         guest.api().post(guest.accountPath() + "/stream-offers/" + again + "/actions/accept", Map.of());
         until(guest.api(), mirror, "state.messages", "13");
+    }
+
+    @Test
+    void aMirrorKeepsItsKindInTheTrashAndInACopyOfItsDocument() {
+        created(streams, Map.of("name", "O", "allow_direct", true));
+        created(streams, Map.of("name", "BACKUP", "mirror", Map.of("name", "O")));
+        created(streams, Map.of("name", "FOLLOWER", "mirror", Map.of("name", "O"), "mirror_direct", true));
+        client.ask("O", "x");
+        until(api, streams + "/FOLLOWER", "state.messages", "1");
+        assertThat(api.delete(streams + "/FOLLOWER", "If-Match", "*").status()).isLessThan(300);
+        assertThat(api.post(streams + "/FOLLOWER/actions/restore", Map.of()).status())
+                .isLessThan(300);
+
+        for (String name : List.of("BACKUP", "FOLLOWER")) {
+            created(streams, ((ObjectNode) api.get(streams + "/" + name).body()).put("name", name + "2"));
+        }
+
+        assertThat(List.of("BACKUP", "BACKUP2", "FOLLOWER", "FOLLOWER2"))
+                .filteredOn(name ->
+                        api.get(streams + "/" + name).body().path("metadata").has("_nats.mirror.follows"))
+                .containsExactly("FOLLOWER", "FOLLOWER2");
     }
 
     private void assertConfined(RealClient importer, String prefix, String deliver) {

@@ -285,12 +285,4 @@ public record StreamInfo(JsonNode json) {
                 .map(conflict -> conflict.path("region").asText())
                 .toList();
     }
-
-    /**
-     * Whether a restored stream loses this metadata key. It keeps the replicas that clients read, because a tool that saw
-     * another number would replace it.
-     */
-    public static boolean isNoteOfPlace(String key) {
-        return key.startsWith("_nats.") && !key.equals("_nats.replicas.shown");
-    }
 }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.accountdata;
 
+import io.penstock.protocol.jetstream.ServerNotes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
@@ -18,7 +19,7 @@ final class PortableConfig {
     static ObjectNode of(JsonNode config, String name) {
         ObjectNode out = config.<ObjectNode>deepCopy().put("name", name);
         ObjectNode metadata = out.get("metadata") instanceof ObjectNode given ? given : out.putObject("metadata");
-        metadata.properties().removeIf(entry -> StreamInfo.isNoteOfPlace(entry.getKey()));
+        metadata.properties().removeIf(entry -> ServerNotes.isWrittenAnew(entry.getKey()));
         metadata.remove(FailoverMetadata.INTERNAL).remove(MARKS);
         return out;
     }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.snapshot;
 
+import io.penstock.protocol.jetstream.ServerNotes;
 import static io.penstock.support.problem.ProblemException.invalid;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -82,7 +83,7 @@ final class RestoreForm {
             config.put("max_bytes", form.maxBytes());
         }
         ObjectNode metadata = config.withObjectProperty("metadata").put(StreamInfo.RESTORED_FROM, snapshot);
-        metadata.properties().removeIf(entry -> StreamInfo.isNoteOfPlace(entry.getKey()));
+        metadata.properties().removeIf(entry -> ServerNotes.isWrittenAnew(entry.getKey()));
         metadata.remove(FailoverMetadata.INTERNAL).remove(FailoverMetadata.ENABLED);
         return config;
     }

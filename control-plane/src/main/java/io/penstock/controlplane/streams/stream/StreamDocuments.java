@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.protocol.jetstream.ServerNotes;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 
@@ -39,7 +40,9 @@ final class StreamDocuments {
         boolean nanoseconds = DURATIONS.stream().anyMatch(path -> body.at(path).isNumber());
         JsonNode metadata = body.path("metadata");
         // The broker's lists have only the second key.
-        return nanoseconds ? fromBroker(body, metadata.has("_nats.level") || metadata.has("_nats.req.level")) : body;
+        return nanoseconds
+                ? fromBroker(body, metadata.has("_nats.level") || metadata.has(ServerNotes.REQUIRED_LEVEL))
+                : body;
     }
 
     /** A person may have meant seconds or milliseconds, so only a server's own durations may have parts of a second. */
@@ -68,6 +71,10 @@ final class StreamDocuments {
     /** The server writes these keys anew. */
     private static ObjectNode withoutServerNotes(ObjectNode config) {
         if (config.get("metadata") instanceof ObjectNode metadata) {
+            // A mirror that has only inherited the setting is a backup, and so is its copy.
+            if (metadata.has(ServerNotes.REQUIRED_LEVEL) && !metadata.has(ServerNotes.MIRROR_FOLLOWS)) {
+                config.remove("mirror_direct");
+            }
             metadata.properties().removeIf(entry -> entry.getKey().startsWith("_nats."));
             if (metadata.isEmpty()) {
                 config.remove("metadata");

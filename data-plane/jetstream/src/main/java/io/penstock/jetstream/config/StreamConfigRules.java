@@ -15,6 +15,7 @@ import io.penstock.protocol.jetstream.PersistMode;
 import io.penstock.protocol.jetstream.Placement;
 import io.penstock.protocol.jetstream.Republish;
 import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.ServerNotes;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamConsumerLimits;
@@ -35,7 +36,7 @@ public final class StreamConfigRules {
     private static final long MIN_DURATION = 100_000_000L;
     private static final long SECOND = 1_000_000_000L;
     private static final long DEFAULT_WINDOW = 120 * SECOND;
-    private static final String LEVEL = "_nats.req.level";
+    private static final String LEVEL = ServerNotes.REQUIRED_LEVEL;
 
     private final JetStreamOptions options;
     private final JetStreamLimits limits;

@@ -26,7 +26,7 @@ import java.util.List;
 
 /**
  * Asks a mirror's origin for its removals once a second. Every mirror erases what the origin has erased. One that
- * {@linkplain FollowingMirrors follows} also removes the rest; a backup keeps that, and then may not answer for its origin.
+ * {@linkplain FollowingMirrors follows} also removes the rest. A mirror that keeps any of it may not answer for its origin.
  * It serves one configuration of the mirror. Owned by the loop.
  */
 final class MirrorRemovals {
@@ -36,6 +36,7 @@ final class MirrorRemovals {
 
     private final StreamLeader stream;
     private final StreamConfig config;
+    private final Scope scope;
     private final SourceLink link;
     private final LetterCalls calls;
 
@@ -51,6 +52,7 @@ final class MirrorRemovals {
     MirrorRemovals(StreamLeader stream, SourceLink link) {
         this.stream = stream;
         this.config = stream.machine().config();
+        this.scope = Failover.isBucket(config) ? Scope.BUCKET : config.mirrorDirect() ? Scope.ALL : Scope.ERASURES;
         this.link = link;
         this.calls = new LetterCalls(stream.account());
     }
@@ -80,10 +82,15 @@ final class MirrorRemovals {
                 && !stream.account().keepsData()
                 && stream.group().supports(ClusterFeature.SAFE_DEFAULTS);
         if (busy) {
-            Scope scope =
-                    Failover.isBucket(config) ? Scope.ALL : config.mirrorDirect() ? Scope.DELETIONS : Scope.ERASURES;
             RemovalRequest request = new RemovalRequest(
-                    stream.name(), link.originIdentity(), store().state().lastSequence(), feed, offset, scope, config);
+                    stream.name(),
+                    link.originIdentity(),
+                    store().state().lastSequence(),
+                    feed,
+                    offset,
+                    scope,
+                    keepsRemoved(stream.machine()),
+                    config);
             calls.ask(config.mirror().name(), request.encode(), this::answered);
         }
     }
@@ -135,8 +142,8 @@ final class MirrorRemovals {
 
         private long from;
 
-        /** The highest sequence of the page that the mirror keeps. */
-        private long kept;
+        /** The highest sequence that the mirror keeps. */
+        private long kept = SourcedRecord.position(stream.machine(), SourcePositions.KEPT);
 
         private int inFlight;
         private boolean failed;
@@ -173,7 +180,7 @@ final class MirrorRemovals {
             while (lookups > 0 && records.size() < MAX_RECORDS_IN_FLIGHT && (removal != null || in.hasMore())) {
                 if (removal == null) {
                     removal = Removal.read(in);
-                    from = Math.max(first, removal.from());
+                    from = Math.max(removes() ? first : Math.max(first, kept + 1), removal.from());
                 }
                 long end = applies() ? Math.min(last, removal.to()) : 0;
                 long to = from >= end ? end : Math.min(end, store().sliceEnd(from, PurgeRecord.slice(store())));
@@ -184,7 +191,7 @@ final class MirrorRemovals {
                     removal = null;
                 }
             }
-            if (config.mirrorDirect() && kept > SourcedRecord.position(stream.machine(), SourcePositions.KEPT)) {
+            if (scope != Scope.ERASURES && kept > SourcedRecord.position(stream.machine(), SourcePositions.KEPT)) {
                 records.add(SourcedRecord.reset(stream.id(), SourcePositions.KEPT, "", kept, 0));
             }
         }
@@ -198,12 +205,21 @@ final class MirrorRemovals {
                     && (removal.filter().isAll() || !renames);
         }
 
+        private boolean removes() {
+            // Clients deny deletions in every bucket of keys.
+            if (config.denyDelete() && !Failover.isBucket(config)) {
+                return false;
+            }
+            return removal.cause() == Removal.Cause.ERASED
+                    || (FollowingMirrors.follows(config)
+                            && !config.denyPurge()
+                            && removal.cause().compareTo(answer.followed()) >= 0);
+        }
+
         /** Removes or keeps the messages of a range that begins with a held one; returns how far it came. */
         private long take(long held, long to, List<byte[]> records) {
             boolean erase = removal.cause() == Removal.Cause.ERASED;
-            // Clients deny deletions in every bucket of keys.
-            boolean allowed = !config.denyDelete() || Failover.isBucket(config);
-            if (!allowed || !(erase || FollowingMirrors.follows(config))) {
+            if (!removes()) {
                 kept = Math.max(kept, store().lastSequence(removal.filter(), held, to));
                 return to;
             }

@@ -6,19 +6,17 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.Cut;
 import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.cut.CutConfig;
-import io.penstock.jetstream.state.cut.Removal.Cause;
 import io.penstock.jetstream.state.cut.RemovalLog;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.jetstream.stream.StreamLeader;
-import io.penstock.protocol.jetstream.RetentionPolicy;
-import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 
 /**
  * Tells the mirrors of the account what a stream has removed. A new feed begins with the deletions that the stream has
@@ -67,7 +65,7 @@ public final class RemovalFeeds implements StreamFeature {
         reconfigured();
     }
 
-    /** Retention and limits decide what a feed has. */
+    /** A promotion changes which gaps a feed leaves out. */
     @Override
     public void reconfigured() {
         List.copyOf(byMirror.keySet()).forEach(this::close);
@@ -113,11 +111,18 @@ public final class RemovalFeeds implements StreamFeature {
         boolean scanning = feed.log.length() >= PAGE_BYTES || feed.log.scan(machine.store());
         byte[] page = feed.log.page(PAGE_BYTES);
         return new RemovalRequest.Answer(
-                feed.id, feed.since, state.lastSequence(), scanning || page.length < feed.log.length(), page);
+                feed.id,
+                feed.since,
+                state.lastSequence(),
+                request.followed(machine.config()),
+                scanning || page.length < feed.log.length(),
+                page);
     }
 
     private Feed open(RemovalRequest request, StreamState state) {
-        RemovalLog log = Cut.removalsOf(machine).openForMirror(leastCause(request), state.lastSequence());
+        RemovalLog log = request.scope() == RemovalRequest.Scope.ERASURES
+                ? Cut.removalsOf(machine).openForErasures()
+                : Cut.removalsOf(machine).openForMirror(state.lastSequence(), unproven());
         machine.features().deletions().replay(0, log);
         long since = stream.identitySince();
         return new Feed(
@@ -126,17 +131,17 @@ public final class RemovalFeeds implements StreamFeature {
                 log);
     }
 
-    private Cause leastCause(RemovalRequest request) {
-        StreamConfig config = machine.config();
-        // A queue removes each message once its mirror has it.
-        if (config.retention() != RetentionPolicy.LIMITS) {
-            return Cause.ERASED;
+    /** A mirror may have the messages that were lost to damage or left behind by a failover. */
+    private NavigableMap<Long, Long> unproven() {
+        NavigableMap<Long, Long> ranges = machine.lost().ranges();
+        for (SkippedSequences skipped : SkippedSequences.all(machine.config())) {
+            var before = ranges.floorEntry(skipped.first());
+            if (before == null || before.getValue() < skipped.last()) {
+                ranges.subMap(skipped.first(), skipped.last() + 1).clear();
+                ranges.put(skipped.first(), skipped.last());
+            }
         }
-        return switch (request.scope()) {
-            case ERASURES -> Cause.ERASED;
-            case DELETIONS -> CutConfig.hasLongerLimits(request.limits(), config) ? Cause.DELETED : Cause.DISCARDED;
-            case ALL -> Cause.DISCARDED;
-        };
+        return ranges;
     }
 
     private void close(String mirror) {

@@ -1,9 +1,12 @@
 package io.penstock.jetstream.sourcing;
 
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
+import io.penstock.jetstream.state.cut.CutConfig;
 import io.penstock.jetstream.state.cut.Removal;
+import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 
 /**
@@ -13,17 +16,50 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * @param last the mirror's last sequence
  * @param feed the one that answered last, or 0
  * @param offset how many bytes of that feed the mirror is done with
+ * @param keeps whether the mirror holds messages that the origin has removed
  * @param limits the mirror's own
  */
 record RemovalRequest(
-        String mirror, String identity, long last, long feed, long offset, Scope scope, StreamConfig limits) {
+        String mirror,
+        String identity,
+        long last,
+        long feed,
+        long offset,
+        Scope scope,
+        boolean keeps,
+        StreamConfig limits) {
 
     /** Which removals the mirror wants. The order is part of the format. */
     enum Scope {
         ERASURES,
-        /** Those of limits are left out if the mirror has longer ones. */
-        DELETIONS,
-        ALL
+        ALL,
+        /** All, for a mirror that is a bucket. */
+        BUCKET
+    }
+
+    /**
+     * The weakest cause for which a following mirror removes a message of this origin. History that the mirror holds stays
+     * whatever the origin's limits become, because a gap does not tell what made it.
+     */
+    Removal.Cause followed(StreamConfig origin) {
+        // A queue removes each message once its mirror has it.
+        if (origin.retention() != RetentionPolicy.LIMITS) {
+            return Removal.Cause.ERASED;
+        }
+        boolean buckets = scope == Scope.BUCKET && Failover.isBucket(origin);
+        if (!keeps && !(buckets ? hasLongerHistory(origin) : CutConfig.hasLongerLimits(limits, origin))) {
+            return Removal.Cause.DISCARDED;
+        }
+        // A bucket would show a key's older value again. An origin that is a mirror reports its origin's limits as
+        // purges.
+        return buckets || origin.mirror() != null ? Removal.Cause.ERASED : Removal.Cause.DELETED;
+    }
+
+    /** Clients give a bucket's mirror no TTL by default, so only one that was set counts. */
+    private boolean hasLongerHistory(StreamConfig origin) {
+        long history = limits.maxMsgsPerSubject();
+        return (origin.maxMsgsPerSubject() > 0 && (history <= 0 || history > origin.maxMsgsPerSubject()))
+                || (origin.maxAge() > 0 && limits.maxAge() > origin.maxAge());
     }
 
     /**
@@ -31,14 +67,17 @@ record RemovalRequest(
      *
      * @param since older messages may come from an earlier stream of the origin's name
      * @param last the origin's last sequence
+     * @param followed see {@link RemovalRequest#followed}
      * @param more whether to ask again at once
      */
-    record Answer(long feed, long since, long last, boolean more, byte[] removals) {
+    @SuppressWarnings("EnumOrdinal") // The enum says that its order is fixed.
+    record Answer(long feed, long since, long last, Removal.Cause followed, boolean more, byte[] removals) {
         byte[] encode() {
             return new ByteWriter(removals.length + 48)
                     .int64(feed)
                     .varint(since)
                     .varint(last)
+                    .u8(followed.ordinal())
                     .bool(more)
                     .block(removals)
                     .toBytes();
@@ -46,7 +85,8 @@ record RemovalRequest(
 
         static Answer decode(byte[] bytes) {
             ByteReader in = new ByteReader(bytes);
-            return new Answer(in.int64(), in.varint(), in.varint(), in.bool(), in.block());
+            return new Answer(
+                    in.int64(), in.varint(), in.varint(), Removal.Cause.values()[in.u8()], in.bool(), in.block());
         }
     }
 
@@ -59,6 +99,7 @@ record RemovalRequest(
                 .int64(feed)
                 .varint(offset)
                 .u8(scope.ordinal())
+                .bool(keeps)
                 .int64(limits.maxAge())
                 .int64(limits.maxMsgs())
                 .int64(limits.maxBytes())
@@ -76,6 +117,7 @@ record RemovalRequest(
                 in.int64(),
                 in.varint(),
                 Scope.values()[in.u8()],
+                in.bool(),
                 StreamConfig.builder()
                         .maxAge(in.int64())
                         .maxMsgs(in.int64())

@@ -72,7 +72,7 @@ final class SourceLink {
 
     private EarlierCopies earlier = EarlierCopies.NONE;
 
-    /** That of the last session; null before the first. */
+    /** That of the last session; null before the first, and once the origin is known to use sequences again. */
     private String originIdentity;
 
     private Stall originStall;
@@ -390,6 +390,9 @@ final class SourceLink {
         public void failed(Stall why, boolean waited) {
             life.transitionTo(State.WAITING);
             originStall = why;
+            if (why.reason() == Stall.Reason.ORIGIN_RECREATED) {
+                originIdentity = null;
+            }
             originAway = source.config().external() != null && !stream.account().hasInterest(requests.requestSubject());
             pauseTicks = waited ? 0 : RETRY_TICKS;
         }

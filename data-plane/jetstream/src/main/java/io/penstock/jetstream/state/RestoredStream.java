@@ -127,6 +127,7 @@ public final class RestoredStream {
 
     private void position(SourcePosition position) {
         String source = Objects.requireNonNullElse(SourcePositions.sourceThatLeft(position), position.key());
+        source = source.equals(SourcePositions.KEPT) ? Source.MIRROR_KEY : source;
         if (scratch.sources().containsKey(source) || position.key().equals(SourcePositions.FORMER_ORIGIN)) {
             scratch.features().positions().put(position);
         }

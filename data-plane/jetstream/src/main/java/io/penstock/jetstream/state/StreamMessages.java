@@ -236,6 +236,7 @@ final class StreamMessages {
     /** Removes a message that cannot be read, and lists it as lost; answers whether it was held. */
     boolean lose(long sequence) {
         long size = store.storedSize(sequence);
+        removals.beforeLoss();
         boolean held = remove(sequence, null, false);
         if (held) {
             lost.add(sequence, size);

@@ -71,7 +71,9 @@ class FailoverDefaultsTest extends TestingFailover {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"'mirror':{'name':'S'}", "'sources':[{'name':'S'}]"})
+    @ValueSource(
+            strings = {"'mirror':{'name':'S'}", "'mirror':{'name':'S'},'mirror_direct':true", "'sources':[{'name':'S'}]"
+            })
     void aCopySkipsOnlyTheRepublishedMessagesThatItHadBeforeTheOutage(String origin) {
         mirrored("S", "");
         north.stream("COPY", origin);

@@ -4,9 +4,13 @@ import static io.penstock.jetstream.Stored.json;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.TestingSimNode;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.Cut;
+import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.cut.Removal;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +43,7 @@ class MirrorRemovalsTest {
     /** The sequences whose bytes a stream has overwritten. */
     private List<Long> erased(String stream) {
         var logs = Cut.removalsOf(node.stream(stream).machine());
-        var log = logs.openForMirror(Removal.Cause.ERASED, 0);
+        var log = logs.openForErasures();
         List<Long> sequences = new ArrayList<>();
         for (ByteReader in = new ByteReader(log.page(1 << 10)); in.hasMore(); ) {
             sequences.add(Removal.read(in).from());
@@ -144,6 +148,95 @@ class MirrorRemovalsTest {
         assertThat(settled("M")).containsExactly("a", "b", "d", "e", "f");
         api("STREAM.PURGE.O", "");
         assertThat(settled("M")).containsExactly("a");
+        assertThat(MirrorReads.answers(node.stream("M"))).isFalse();
+    }
+
+    /** The trash takes a stream's {@code max_age} away too. */
+    @Test
+    void historyStaysWhenTheOriginsLimitsAreLifted() {
+        origin(",'max_age':5000000000");
+        node.create("M", FOLLOWER);
+        node.loop.advance(8 * SECOND);
+        node.update("O", "'subjects':['o.*'],'allow_direct':true");
+        assertThat(settled("M")).hasSize(5);
+        node.crash();
+        assertThat(settled("M")).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'max_msgs_per_subject':5",
+                "'max_msgs_per_subject':-1",
+                "'max_msgs_per_subject':1,'max_age':90000000000"
+            })
+    void aBucketWithMoreHistoryThanItsOriginIsABackup(String limits) {
+        String bucket = "'subjects':['k.*'],'allow_direct':true,'max_msgs_per_subject':";
+        node.create("KV_b", bucket + "1,'max_age':5000000000");
+        node.create("KV_m", "'mirror':{'name':'KV_b'}," + limits);
+        node.publish("k.a", "old");
+        node.loop.advance(SECOND);
+        node.publish("k.a", "new");
+        node.loop.advance(SECOND);
+        List<String> copied = node.payloads("KV_m");
+
+        node.loop.advance(8 * SECOND);
+        node.update("KV_b", bucket + "-1");
+
+        assertThat(settled("KV_m")).contains("new").isEqualTo(copied);
+        assertThat(MirrorReads.answers(node.stream("KV_m"))).isFalse();
+    }
+
+    @Test
+    void aMessageThatTheOriginLosesToDamageStays() {
+        origin("");
+        node.create("M", FOLLOWER);
+        node.loop.advance(2 * SECOND);
+        StreamLeader origin = node.stream("O");
+        origin.group().propose(RecordType.MESSAGES_LOST, origin.id(), new byte[] {3}, Waiter.NOBODY);
+        node.loop.runAll();
+        api("STREAM.PURGE.O", "{'seq':3}");
+
+        assertThat(settled("O")).containsExactly("d", "e");
+        assertThat(node.payloads("M")).containsExactly("c", "d", "e");
+    }
+
+    @Test
+    void aMirrorThatDeniesPurgesOnlyErases() {
+        origin("");
+        node.create("M", FOLLOWER + ",'deny_purge':true");
+        node.loop.advance(2 * SECOND);
+        api("STREAM.MSG.DELETE.O", "{'seq':2}");
+        api("STREAM.PURGE.O", "");
+        assertThat(settled("M")).containsExactly("a", "c", "d", "e");
+    }
+
+    @Test
+    void aCopyOfAMirrorsConfigurationIsOfTheSameKind() {
+        origin("");
+        node.create("BACKUP", MIRROR);
+        node.create("FOLLOWER", FOLLOWER);
+        for (String name : List.of("BACKUP", "FOLLOWER")) {
+            ObjectNode config = (ObjectNode) node.api("STREAM.INFO." + name, "").get("config");
+            api("STREAM.CREATE." + name + "2", config.put("name", name + "2").toString());
+        }
+        node.loop.advance(2 * SECOND);
+        api("STREAM.PURGE.O", "");
+        assertThat(settled("BACKUP2")).hasSize(5);
+        assertThat(node.payloads("FOLLOWER2")).isEmpty();
+    }
+
+    @Test
+    void aBackupThatHasMissedAPurgeDoesNotAnswer() {
+        origin("");
+        node.create("M", MIRROR + ",'max_msgs':100");
+        node.update("O", "'subjects':['o.*'],'allow_direct':true,'max_msgs':10");
+        node.loop.advance(2 * SECOND);
+        api("STREAM.PURGE.O", "");
+        node.checkpoint();
+        node.crash();
+        assertThat(settled("M")).hasSize(5);
+        assertThat(MirrorReads.answers(node.stream("M"))).isFalse();
     }
 
     @ParameterizedTest
@@ -154,6 +247,11 @@ class MirrorRemovalsTest {
         node.publish("O", "job");
         assertThat(settled("O")).isEmpty();
         assertThat(settled("M")).containsExactly("job");
+        assertThat(MirrorReads.answers(node.stream("M"))).isFalse();
+        if (retention.equals("interest")) {
+            assertThat(node.update("O", "'allow_direct':true").get("error")).isNull();
+            assertThat(settled("M")).containsExactly("job");
+        }
     }
 
     @ParameterizedTest

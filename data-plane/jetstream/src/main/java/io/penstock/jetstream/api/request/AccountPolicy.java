@@ -41,7 +41,7 @@ public final class AccountPolicy {
                 : withReplicas(account, existing, asked);
         StreamConfig config = FollowingMirrors.mark(
                 keepingPromotion(account, existing, sized),
-                existing == null ? asked.mirrorDirect() : FollowingMirrors.isMarked(existing));
+                existing == null ? FollowingMirrors.isAskedFor(asked) : FollowingMirrors.isMarked(existing));
         if (existing != null) {
             for (MetadataFlag flag : MetadataFlag.values()) {
                 config = flag.inherit(existing, config);
@@ -122,7 +122,7 @@ public final class AccountPolicy {
             config = withArchive(before, config);
         }
         config = MetadataFlag.FAILOVER.inherit(before, config);
-        config = FollowingMirrors.mark(config, FollowingMirrors.isMarked(before) && asked.mirrorDirect());
+        config = FollowingMirrors.mark(config, FollowingMirrors.staysMarked(before, asked));
         config = withDeclared(
                 call.account(), config, DeclaredReplicas.afterUpdate(before, asked.numReplicas(), call.management()));
         return Promotion.isMadeBy(before, asked) && call.account().context().spansRegions()

@@ -5,6 +5,8 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StreamStore;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.NavigableMap;
 
 /**
  * The {@link Removal}s that one standby or mirror has not confirmed. A scan of the store finds those from before the log began. It
@@ -19,8 +21,15 @@ public final class RemovalLog {
     /** A lookup in the store costs as much as passing so many sequences. */
     private static final int LOOKUP_COST = 16;
 
+    private static final int RANGE_BYTES = 72;
+
     private final long scanEnd;
     private final Removal.Cause least;
+    private final boolean forMirror;
+
+    /** The ends of the ranges that the scan leaves out, by their beginnings. */
+    private final NavigableMap<Long, Long> unproven;
+
     private long scanned;
     private ByteWriter entries = new ByteWriter(16);
     private int scanBytes;
@@ -36,19 +45,30 @@ public final class RemovalLog {
     private long runTo;
 
     public RemovalLog(long horizon) {
-        this(horizon, horizon, Removal.Cause.DISCARDED);
+        this.horizon = horizon;
+        this.scanEnd = horizon;
+        this.least = Removal.Cause.DISCARDED;
+        this.forMirror = false;
+        this.unproven = Collections.emptyNavigableMap();
     }
 
-    /** @param least the weakest cause that it takes */
-    RemovalLog(long horizon, long scanEnd, Removal.Cause least) {
-        this.horizon = horizon;
+    /** A mirror's log. {@code least} is the weakest cause that it takes. */
+    RemovalLog(long scanEnd, Removal.Cause least, NavigableMap<Long, Long> unproven) {
+        this.horizon = Long.MAX_VALUE;
         this.scanEnd = scanEnd;
         this.least = least;
+        this.forMirror = true;
+        this.unproven = unproven;
     }
 
-    /** Notes a purge without a filter. A mirror that leaves out the work of limits still wants it. */
+    /** Notes a purge without a filter, which only a standby takes for the work of limits. */
     void purged(long from, long to) {
-        add(least == Removal.Cause.DELETED ? least : Removal.Cause.DISCARDED, from, to, SubjectFilter.ALL);
+        add(forMirror ? Removal.Cause.DELETED : Removal.Cause.DISCARDED, from, to, SubjectFilter.ALL);
+    }
+
+    /** A mirror may have the only copy of a damaged message, so its log gives up, and the next leaves the message out. */
+    void beforeLoss() {
+        overflown |= forMirror;
     }
 
     void add(Removal.Cause cause, long from, long to, SubjectFilter filter) {
@@ -94,11 +114,26 @@ public final class RemovalLog {
                 left -= scanned - from;
             } else {
                 scanned = held == 0 ? scanEnd : held - 1;
-                Removal.write(entries, Removal.Cause.DISCARDED, from, scanned, SubjectFilter.ALL);
+                writeGap(from, scanned);
             }
         }
         scanBytes += entries.length() - before;
         return scanned < scanEnd;
+    }
+
+    private void writeGap(long first, long last) {
+        long from = first;
+        for (var range = unproven.floorEntry(first) == null ? unproven.firstEntry() : unproven.floorEntry(first);
+                range != null && range.getKey() <= last;
+                range = unproven.higherEntry(range.getKey())) {
+            if (range.getKey() > from) {
+                Removal.write(entries, Removal.Cause.DISCARDED, from, range.getKey() - 1, SubjectFilter.ALL);
+            }
+            from = Math.max(from, range.getValue() + 1);
+        }
+        if (from <= last) {
+            Removal.write(entries, Removal.Cause.DISCARDED, from, last, SubjectFilter.ALL);
+        }
     }
 
     /** Returns the entries for a cut that ends at this sequence. They stay until {@link #confirm}. */
@@ -139,6 +174,6 @@ public final class RemovalLog {
     }
 
     public long memoryBytes() {
-        return entries.array().length;
+        return entries.array().length + (long) RANGE_BYTES * unproven.size();
     }
 }

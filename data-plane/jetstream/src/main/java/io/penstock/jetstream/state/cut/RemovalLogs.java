@@ -3,7 +3,9 @@ package io.penstock.jetstream.state.cut;
 import io.penstock.protocol.SubjectFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableMap;
 
 /** Passes a stream's removals to the logs of its standbys and mirrors. It is not replicated. Owned by the loop. */
 public final class RemovalLogs {
@@ -20,9 +22,19 @@ public final class RemovalLogs {
         return open(new RemovalLog(horizon));
     }
 
-    /** Opens a log of the removals with this cause or a stronger one. A scan cannot tell causes, so it is the weakest. */
-    public RemovalLog openForMirror(Removal.Cause least, long last) {
-        return open(new RemovalLog(Long.MAX_VALUE, least == Removal.Cause.DISCARDED ? last : 0, least));
+    /** Opens a mirror's log of erasures. */
+    public RemovalLog openForErasures() {
+        return open(new RemovalLog(0, Removal.Cause.ERASED, Collections.emptyNavigableMap()));
+    }
+
+    /**
+     * Opens a mirror's log of all removals.
+     *
+     * @param last the stream's last sequence
+     * @param unproven the ranges whose messages are absent although nobody has removed them, as ends by beginnings
+     */
+    public RemovalLog openForMirror(long last, NavigableMap<Long, Long> unproven) {
+        return open(new RemovalLog(last, Removal.Cause.DISCARDED, unproven));
     }
 
     private RemovalLog open(RemovalLog log) {
@@ -61,6 +73,11 @@ public final class RemovalLogs {
     /** Notes a purge without a filter. */
     public void purged(long from, long to) {
         logs.forEach(log -> log.purged(from, to));
+    }
+
+    /** Call before a damaged message is removed. */
+    public void beforeLoss() {
+        logs.forEach(RemovalLog::beforeLoss);
     }
 
     /** The logs are charged by their owners. */

@@ -5,6 +5,9 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.LostMessages;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /** The messages that a stream lost to damage since it was last purged. Part of its replicated state. */
@@ -33,6 +36,13 @@ public final class LostSequences {
 
     public long count() {
         return count;
+    }
+
+    /** Ranges that cover every lost message, as ends by beginnings. One that is not listed may lie anywhere. */
+    public NavigableMap<Long, Long> ranges() {
+        NavigableMap<Long, Long> ranges = new TreeMap<>();
+        latest.forEach(sequence -> ranges.put(sequence, sequence));
+        return count > latest.size() ? new TreeMap<>(Map.of(0L, Long.MAX_VALUE - 1)) : ranges;
     }
 
     /** As stream info shows them; null when nothing is lost. */

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.source;
 
+import io.penstock.protocol.jetstream.ServerNotes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -13,7 +14,7 @@ import java.util.Map;
  * <p>Releases up to 0.6.0 showed the real number and their tools were set to match it, so their streams have no such record.
  */
 public final class ShownReplicas {
-    public static final String KEY = "_nats.replicas.shown";
+    public static final String KEY = ServerNotes.SHOWN_REPLICAS;
     public static final int NONE = 0;
 
     private ShownReplicas() {}

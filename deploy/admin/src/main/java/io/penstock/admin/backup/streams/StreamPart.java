@@ -3,6 +3,7 @@ package io.penstock.admin.backup.streams;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.admin.support.Json;
+import io.penstock.protocol.jetstream.ServerNotes;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -15,9 +16,6 @@ import java.io.OutputStream;
  * @param state as the node reported it for the archive
  */
 record StreamPart(ObjectNode config, JsonNode state) {
-    /** The replicas that clients read. A tool that saw another number after a restore would replace the stream. */
-    private static final String SHOWN_REPLICAS = "_nats.replicas.shown";
-
     void writeTo(OutputStream out) throws IOException {
         byte[] json = Json.bytes(this);
         new DataOutputStream(out).writeInt(json.length);
@@ -33,8 +31,7 @@ record StreamPart(ObjectNode config, JsonNode state) {
         ObjectNode config = info.path("config").deepCopy();
         if (config.get("metadata") instanceof ObjectNode metadata) {
             metadata.properties()
-                    .removeIf(entry -> entry.getKey().startsWith("_nats.")
-                            && !entry.getKey().equals(SHOWN_REPLICAS));
+                    .removeIf(entry -> ServerNotes.isWrittenAnew(entry.getKey()));
             if (metadata.isEmpty()) {
                 config.remove("metadata");
             }

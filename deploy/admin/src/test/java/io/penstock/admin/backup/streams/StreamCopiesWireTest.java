@@ -179,6 +179,25 @@ class StreamCopiesWireTest {
     }
 
     @Test
+    void aRestoredMirrorFollowsItsOriginIfItDidBefore() throws IOException {
+        stream("CREATE", "O", ",'allow_direct':true");
+        publish("O");
+        stream("CREATE", "BACKUP", ",'mirror':{'name':'O'}");
+        stream("CREATE", "FOLLOWER", ",'mirror':{'name':'O'},'mirror_direct':true");
+        List<StreamCopy> copies = copy(nodes).copies();
+        deleteAll();
+        restore(copies);
+        publish("O");
+        await().until(() -> at("BACKUP", "/state/messages").equals("2")
+                && at("FOLLOWER", "/state/messages").equals("2"));
+
+        link.api("STREAM.PURGE.O", json("{}"));
+
+        await().until(() -> at("FOLLOWER", "/state/messages").equals("0"));
+        assertThat(at("BACKUP", "/state/messages")).isEqualTo("2");
+    }
+
+    @Test
     void namesAStreamThatExistsAndDoesNotOverwriteIt() throws IOException {
         stream("CREATE", "KEPT", "");
         stream("CREATE", "LOST", "");
