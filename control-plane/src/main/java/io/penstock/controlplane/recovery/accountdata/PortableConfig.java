@@ -1,10 +1,10 @@
 package io.penstock.controlplane.recovery.accountdata;
 
-import io.penstock.protocol.jetstream.ServerNotes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.FailoverMetadata;
 import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.protocol.jetstream.ServerNotes;
 import java.util.List;
 import java.util.stream.Stream;
 

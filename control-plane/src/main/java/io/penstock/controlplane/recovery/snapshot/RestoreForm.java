@@ -1,6 +1,5 @@
 package io.penstock.controlplane.recovery.snapshot;
 
-import io.penstock.protocol.jetstream.ServerNotes;
 import static io.penstock.support.problem.ProblemException.invalid;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,6 +9,7 @@ import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.protocol.jetstream.ServerNotes;
 import java.util.List;
 
 /** The configuration of a stream that is made from a snapshot. Pure. */

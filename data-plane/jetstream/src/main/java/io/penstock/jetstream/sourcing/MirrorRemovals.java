@@ -91,7 +91,11 @@ final class MirrorRemovals {
                     scope,
                     keepsRemoved(stream.machine()),
                     config);
-            calls.ask(config.mirror().name(), request.encode(), this::answered);
+            String origin = stream.account()
+                    .remote()
+                    .formerNames()
+                    .resolve(config.mirror().name());
+            calls.ask(origin, request.encode(), this::answered);
         }
     }
 

@@ -11,6 +11,7 @@ import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.text.StreamBirth;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamState;
 import java.util.HashMap;
@@ -124,7 +125,9 @@ public final class RemovalFeeds implements StreamFeature {
                 ? Cut.removalsOf(machine).openForErasures()
                 : Cut.removalsOf(machine).openForMirror(state.lastSequence(), unproven());
         machine.features().deletions().replay(0, log);
-        long since = stream.identitySince();
+        long since = machine.isVolatile()
+                ? stream.identitySince()
+                : Long.parseLong(StreamBirth.of(machine.config().metadata(), machine.created()));
         return new Feed(
                 stream.group().random().nextLong() | 1,
                 state.messages() == 0 ? since : Math.min(since, state.firstTimestampNanos()),

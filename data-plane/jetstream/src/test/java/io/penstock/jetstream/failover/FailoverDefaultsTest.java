@@ -101,6 +101,11 @@ class FailoverDefaultsTest extends TestingFailover {
 
         assertThat(payloads(eastRegion, "M")).containsExactly("1", "4", "2", "3", "of another stream");
         assertThat(payloads(regions.get(1), "COPY")).containsExactly("1", "2", "4", "3", "of another stream");
+        if (origin.contains("mirror")) {
+            east.ok("STREAM.MSG.DELETE.M", "{'seq':1}");
+            regions.run(5 * SECOND);
+            assertThat(payloads(regions.get(1), "COPY")).containsExactly("2", "4", "3", "of another stream");
+        }
     }
 
     private void republish(String payload, String identity, long sequence) {

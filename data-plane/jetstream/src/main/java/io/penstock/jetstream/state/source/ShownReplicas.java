@@ -1,8 +1,8 @@
 package io.penstock.jetstream.state.source;
 
-import io.penstock.protocol.jetstream.ServerNotes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.protocol.jetstream.ServerNotes;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
 import java.util.Map;

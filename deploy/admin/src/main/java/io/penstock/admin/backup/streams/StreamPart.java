@@ -30,8 +30,7 @@ record StreamPart(ObjectNode config, JsonNode state) {
     static ObjectNode configOf(JsonNode info) {
         ObjectNode config = info.path("config").deepCopy();
         if (config.get("metadata") instanceof ObjectNode metadata) {
-            metadata.properties()
-                    .removeIf(entry -> ServerNotes.isWrittenAnew(entry.getKey()));
+            metadata.properties().removeIf(entry -> ServerNotes.isWrittenAnew(entry.getKey()));
             if (metadata.isEmpty()) {
                 config.remove("metadata");
             }
