@@ -31,14 +31,7 @@ public record Stall(Reason reason, ApiError error) {
             return new Stall(Reason.ORIGIN_MISSING, error);
         }
         return new Stall(
-                is(error, JsError.CLUSTER_NOT_AVAIL)
-                                || (is(error, JsError.INSUFFICIENT_RESOURCES)
-                                        && error.description()
-                                                .contains(JsError.STREAM_OFFLINE
-                                                        .of()
-                                                        .description()))
-                                || is(error, JsError.STREAM_OFFLINE)
-                                || is(error, JsError.STREAM_OFFLINE_REASON)
+                is(error, JsError.CLUSTER_NOT_AVAIL) || error.meansOffline()
                         ? Reason.ORIGIN_UNREACHABLE
                         : Reason.ORIGIN_REFUSED,
                 error);

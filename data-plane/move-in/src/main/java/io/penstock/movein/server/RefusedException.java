@@ -1,6 +1,7 @@
 package io.penstock.movein.server;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 
 /** A server answered a request with an error, so the request had no effect. */
@@ -23,6 +24,13 @@ public final class RefusedException extends MoveException {
 
     public boolean is(JsError kind) {
         return code == kind.code();
+    }
+
+    /** Whether the request may succeed once a leader is elected or a node is back. */
+    boolean isPassing() {
+        return is(JsError.CLUSTER_NOT_AVAIL)
+                || is(JsError.CLUSTER_NOT_LEADER)
+                || new ApiError(0, code, description).meansOffline();
     }
 
     public String description() {

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 /** A client's connection to the origin or the target. */
 public final class Server implements AutoCloseable {
@@ -180,8 +179,7 @@ public final class Server implements AutoCloseable {
             try {
                 return read(request, answer);
             } catch (RefusedException e) {
-                if (Stream.of(JsError.CLUSTER_NOT_AVAIL, JsError.CLUSTER_NOT_LEADER, JsError.STREAM_OFFLINE)
-                        .noneMatch(e::is)) {
+                if (!e.isPassing()) {
                     throw e;
                 }
                 last = e.description();

@@ -22,4 +22,12 @@ public record ApiError(
     public ApiError {
         description = description == null ? "" : description;
     }
+
+    /** Whether the stream is offline. The creation of a consumer gets 10023 for that, with the cause in its description. */
+    public boolean meansOffline() {
+        return errCode == JsError.STREAM_OFFLINE.code()
+                || errCode == JsError.STREAM_OFFLINE_REASON.code()
+                || (errCode == JsError.INSUFFICIENT_RESOURCES.code()
+                        && description.contains(JsError.STREAM_OFFLINE.template()));
+    }
 }
