@@ -21,6 +21,7 @@ final class PublishPacket implements ParsedMessage {
     byte[] headers = NONE;
     int qos;
     boolean retain;
+    boolean duplicate;
     int packetId;
 
     /** The response topic's subject, or null. */
@@ -46,10 +47,11 @@ final class PublishPacket implements ParsedMessage {
     void read(byte[] bytes, int start, int body, int end, boolean version5) {
         qos = bytes[start] >> 1 & 3;
         retain = (bytes[start] & 1) != 0;
+        duplicate = (bytes[start] & 8) != 0;
         reply = null;
         topicError = null;
         sentPropertyBytes = 0;
-        PacketException.require(qos > 0 || (bytes[start] & 8) == 0, "a PUBLISH at QoS 0 cannot be marked DUP");
+        PacketException.require(qos > 0 || !duplicate, "a PUBLISH at QoS 0 cannot be marked DUP");
         if (qos == 3 || end - body < 2 || !readInPlace(bytes, body, end, version5)) {
             MqttPublishMessage decoded = (MqttPublishMessage) codec.decode(bytes, start, end);
             int length = decoded.payload().readableBytes();

@@ -33,6 +33,8 @@ final class Publishes {
     private static final Refusal UNKNOWN_ID = new Refusal(Reason.PACKET_ID_NOT_FOUND, null);
 
     private enum Step {
+        /** Waits for the answer to an earlier resend. */
+        TURN,
         /** Retains the message, or delays reads of retained messages if a stream may yet refuse it. */
         RETAIN,
         QUEUE,
@@ -62,6 +64,10 @@ final class Publishes {
         int qos;
         int packetId;
         boolean retain;
+
+        /** Whether a client of version 3.1.1 sends this again, perhaps because it was refused by a close. */
+        boolean resent;
+
         String reply;
         Authority authority = Authority.REPLY;
         boolean untrustedReply;
@@ -97,6 +103,12 @@ final class Publishes {
 
     /** The retained messages that wait for a stream. Later ones wait too, so that they are retained in order. */
     private int retainedLater;
+
+    /**
+     * Whether a resend is under way. If it closes the connection, its client sends all later messages again too, so storing
+     * them now would add a copy of each at every reconnect.
+     */
+    private boolean resending;
 
     private ReadPause pause;
     private boolean advancing;
@@ -197,6 +209,7 @@ final class Publishes {
         pending.qos = packet.qos;
         pending.packetId = packet.packetId;
         pending.retain = packet.retain && isStored(pending);
+        pending.resent = packet.duplicate && hidesRefusal(packet.qos);
         pending.reply = packet.reply;
         if (packet.qos > 0) {
             pending.answer = packet.qos == 1 ? MqttMessageType.PUBACK : MqttMessageType.PUBREC;
@@ -227,7 +240,7 @@ final class Publishes {
         advancing = true;
         for (int step = 0; step < STEPS.length; step++) {
             ArrayDeque<Pending> queue = inStep.get(step);
-            while (!queue.isEmpty() && !queue.peek().waiting) {
+            while (!queue.isEmpty() && !queue.peek().waiting && !(resending && STEPS[step] == Step.TURN)) {
                 enter(step + 1, queue.remove());
             }
         }
@@ -247,7 +260,9 @@ final class Publishes {
         // At QoS 0 a message that could not be retained still reaches the present subscribers.
         boolean proceeds = pending.message != null && (pending.refusal == null || pending.qos == 0);
         switch (STEPS[step]) {
+            case TURN -> {}
             case RETAIN -> {
+                resending = pending.resent;
                 if (proceeds && pending.retain) {
                     retainOrDelay(pending);
                 }
@@ -437,6 +452,10 @@ final class Publishes {
             client.closer().accept(refusal);
         } else if (pending.answer != null) {
             connection.send(client.codec().acknowledgement(pending.answer, pending.packetId, refusal));
+            if (pending.resent) {
+                resending = false;
+                client.events().execute(this::advance);
+            }
         } else if (pending.task != null) {
             pending.task.run();
         }

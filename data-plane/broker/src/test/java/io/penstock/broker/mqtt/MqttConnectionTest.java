@@ -217,7 +217,7 @@ class MqttConnectionTest {
     }
 
     @Test
-    void readsWaitForAMessageThatIsRetainedAfterItsStreamAndAFullStoreRepeatsNothing() throws Exception {
+    void readsWaitForAMessageThatIsRetainedAfterItsStreamAndAFullStoreClosesVersion3() throws Exception {
         connect(Connect.of(V3, "later"));
         InternalClient server = connection("later").account().internalClient(ConnectionKind.JETSTREAM);
         byte[] stored = "{\"stream\":\"S\",\"seq\":1}".getBytes(StandardCharsets.UTF_8);
@@ -228,8 +228,8 @@ class MqttConnectionTest {
             session.expect("publish stream.later").accept(QUEUED);
             session.expect("retain stream.later").accept(new Result.Failed<>(Failure.LIMIT, "full"));
             session.expect("resume reads");
-            client.expect(Packet.Type.PUBACK, 1);
             session.expect("PUBLISH_LIMIT");
+            assertThat(client.read()).hasToString("CLOSED");
         }
     }
 

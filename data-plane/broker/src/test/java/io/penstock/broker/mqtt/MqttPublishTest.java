@@ -23,10 +23,12 @@ import io.penstock.testkit.mqtt.Connect;
 import io.penstock.testkit.mqtt.Packet;
 import io.penstock.testkit.mqtt.Property;
 import io.penstock.testkit.mqtt.Publish;
+import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,16 +280,25 @@ class MqttPublishTest extends MqttFixture {
         assertThat(client.read()).hasToString("CLOSED");
     }
 
-    @Test
-    void version3IsClosedWhenItsStoredMessageCannotBeRetained() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void nothingBehindAResendOfVersion3IsStoredUntilThatIsAcknowledged(boolean room) throws Exception {
+        permissions = denying("secret.>");
         connect(Connect.of(V3, "c"));
-        byte[] stored = "{\"stream\":\"S\",\"seq\":1}".getBytes(UTF_8);
-        try (var _ = server.subscribe("stream", (InternalClient.StreamHandler)
-                taken -> server.publish(taken.reply(), null, new byte[0], stored))) {
-            client.send(Publish.of("stream", "x", 1).retained(), 1);
-            session.expect("delay reads");
-            session.expect("publish stream").accept(QUEUED);
-            session.expect("retain stream").accept(new Result.Failed<>(Failure.LIMIT, "full"));
+        ByteArrayOutputStream window = new ByteArrayOutputStream();
+        window.write(Publish.of("secret/a", "x", 1).dup().bytes(V3, 1));
+        window.write(Publish.of("a", "x", 1).dup().bytes(V3, 2));
+        window.write(Publish.of("b", "x", 1).bytes(V3, 3));
+        client.send(window.toByteArray());
+        session.expect("keep secret.a").accept(room ? Result.OK : new Result.Failed<>(Failure.LIMIT, "full"));
+        if (room) {
+            session.expect("PUBLISH_DENIED");
+            session.expect("publish a").accept(QUEUED);
+            session.expect("publish b").accept(QUEUED);
+            IntStream.rangeClosed(1, 3).forEach(id -> client.expect(Packet.Type.PUBACK, id));
+        } else {
+            session.expect("PUBLISH_LIMIT");
+            session.expect("detach");
             assertThat(client.read()).hasToString("CLOSED");
         }
     }
