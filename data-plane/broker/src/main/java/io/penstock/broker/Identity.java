@@ -34,6 +34,9 @@ public record Identity(
         Grant grant,
         boolean tenantSigned) {
 
+    /** The user of a client that gave the configured token. */
+    public static final String REDACTED = "[REDACTED]";
+
     public static final String USER_EXPIRED = "User Authentication Expired";
     public static final String ACCOUNT_EXPIRED = "Account Authentication Expired";
 

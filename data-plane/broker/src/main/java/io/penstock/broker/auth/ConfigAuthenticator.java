@@ -21,9 +21,8 @@ import java.util.stream.Collectors;
 /** Authenticates against users, nkeys and tokens of the configuration. Immutable; safe from any thread. */
 final class ConfigAuthenticator implements Authenticator {
     /** Shown instead of a token. */
-    private static final String REDACTED = "[REDACTED]";
-
     private final AuthorizationConfig authorization;
+
     private final ConfiguredUsers users;
     private final AccountRegistry accounts;
     private final Executor executor;
@@ -209,7 +208,7 @@ final class ConfigAuthenticator implements Authenticator {
             if (!Secrets.matches(authorization.token(), request.token())) {
                 throw new RefusedException("wrong token");
             }
-            return accept(AuthConfig.GLOBAL_ACCOUNT, Identity.ofUser(REDACTED), singlePermissions);
+            return accept(AuthConfig.GLOBAL_ACCOUNT, Identity.ofUser(Identity.REDACTED), singlePermissions);
         }
         if (authorization.user() != null && authorization.user().equals(request.user())) {
             if (!isPassword(authorization.password(), request)) {

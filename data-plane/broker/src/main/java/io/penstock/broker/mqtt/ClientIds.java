@@ -39,21 +39,27 @@ final class ClientIds {
         return id;
     }
 
-    /** A tenant-signed user needs none, because its name is part of its client ids. A key is no lasting name. */
+    /** A tenant-signed user needs none, because its name is part of its client ids. */
     static UserName userName(Identity user) {
-        String name = owner(user);
-        if (user.tenantSigned()
-                || name == null
-                || NKeys.isPublicKey(KeyType.USER, name)
-                || (user.grant() != null && user.nameTag() == null)) {
+        if (user.tenantSigned() || !hasLastingName(user)) {
             return UserName.UNKNOWN;
         }
         return new UserName(
-                name,
+                owner(user),
                 user.tags().stream()
                         .filter(tag -> tag.startsWith(UserClaims.FORMER_NAME_TAG_PREFIX))
                         .map(tag -> tag.substring(UserClaims.FORMER_NAME_TAG_PREFIX.length()))
                         .toList());
+    }
+
+    /** A JWT's key changes in a rotation or at a callout's next login, and a configured token is nobody's name. */
+    private static boolean hasLastingName(Identity user) {
+        if (user.issuerKey() == null) {
+            return user.user() != null && !user.user().equals(Identity.REDACTED);
+        }
+        return user.nameTag() != null
+                && !user.nameTag().isEmpty()
+                && (user.grant() == null || !user.nameTag().equals(key(user)));
     }
 
     /** Keeps other credentials out of tenant-signed users' sessions. One that may read everything can drain an ownerless one. */

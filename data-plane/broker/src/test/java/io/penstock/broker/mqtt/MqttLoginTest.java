@@ -266,13 +266,25 @@ class MqttLoginTest extends MqttFixture {
     }
 
     @Test
-    void aUsersNameIncludesItsFormerOnesAndIsNeverAKey() {
+    void aUsersNameIncludesItsFormerOnesAndIsUnknownUnlessItLasts() {
         String key = TestingOperator.pair(KeyType.USER).publicKey();
         List<String> tags = List.of("site:1", "penstock-former-name:press-6");
         assertThat(ClientIds.userName(new Identity(key, key, null, "AKEY", "press-7", tags, null, "")))
                 .isEqualTo(new UserName("press-7", List.of("press-6")));
         assertThat(ClientIds.userName(new Identity(key, key, null, "AKEY", "", tags, null, "")))
                 .isEqualTo(UserName.UNKNOWN);
+        assertThat(ClientIds.userName(new Identity(key, key, null, "AKEY", key, List.of(), null, "")))
+                .isEqualTo(new UserName(key, List.of()));
+        assertThat(ClientIds.userName(Identity.ofUser(Identity.REDACTED))).isEqualTo(UserName.UNKNOWN);
+        assertThat(ClientIds.userName(Identity.ANONYMOUS)).isEqualTo(UserName.UNKNOWN);
+    }
+
+    @Test
+    void aFormerNameThatATenantSignsReachesNoOtherSession() {
+        List<String> tags = List.of("penstock-former-name:press-6");
+        identity = new Identity("UKEY", null, null, "AKEY", "press-7", tags, null, "", false, false, null, true);
+        connect(v5());
+        assertThat(session.attach).isEqualTo(new Attach("~press-7~c", true, 0, 1024, null));
     }
 
     @Test

@@ -3,11 +3,14 @@ package io.penstock.jetstream.mqtt;
 import static io.penstock.jetstream.TestingAttachment.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.mqtt.port.Attach;
 import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.broker.mqtt.port.UserName;
 import io.penstock.jetstream.TestingAttachment;
 import io.penstock.jetstream.TestingSimNode;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +59,18 @@ class MqttOwnersTest {
         leaveWithACommand(stored);
         assertThat(connect(false, 60, key, name, former).received).containsExactly("stop");
         assertThat(connect(true, 0, "U3", "other").ended).startsWith("FOREIGN_SESSION");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void onlyClientsOutsideTheServiceCanFreeAnId(boolean managed) {
+        node.hosts.enable("A", node.client, TestingSimNode.UNLIMITED.withPlan(managed, Restriction.NONE));
+        leaveWithACommand("Press");
+
+        JsonNode answer = node.api("STREAM.MQTT_REMOVE." + MqttStreams.QUEUE, "{\"client_id\":\"id\"}");
+
+        assertThat(answer.at("/error/err_code").asInt()).isEqualTo(managed ? 19020 : 0);
+        assertThat(connect(false, 60, "U2", "other").ended == null).isEqualTo(!managed);
     }
 
     @Test

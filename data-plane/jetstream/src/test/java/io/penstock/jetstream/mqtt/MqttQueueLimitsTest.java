@@ -25,6 +25,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -161,6 +162,32 @@ class MqttQueueLimitsTest {
 
         assertThat(receivedBy("absent")).isEqualTo(sent);
         assertThat(queue().features().mqtt().dropped(MqttDrop.QUEUE_FULL)).isPositive();
+    }
+
+    @Test
+    void aFleetKeepsItsCommandsAndBroadcastsBesideABacklogOfSmallMessages() {
+        int devices = 10_000;
+        start(Limit.POOLED, 8_000_000);
+        for (int i = 0; i < devices; i++) {
+            leave("d" + i, List.of("command/" + i, "all"));
+        }
+        publish("all", "update", 1);
+        List<Result<Queued>> results = new ArrayList<>();
+        for (int i = 0; i < 8 * devices; i++) {
+            publisher.session.publish(
+                    i < devices ? message("command." + i, "stop") : message("t", "x".repeat(40)), 1, 1, results::add);
+            int sent = i + 1;
+            if (sent % 100 == 0) {
+                publisher.await(() -> results.size() == sent);
+            }
+        }
+        node.loop.advance(10 * SECOND);
+
+        assertThat(results).allMatch(Result.Done.class::isInstance);
+        assertThat(queue().store().bytes()).isLessThanOrEqualTo(4_000_000);
+        assertThat(queue().features().mqtt().dropped(MqttDrop.QUEUE_FULL)).isGreaterThan(devices);
+        assertThat(IntStream.range(0, devices)).allMatch(i -> queue().store().subject("command." + i) != null);
+        assertThat(receivedBy("d0")).containsExactly("update", "stop");
     }
 
     @Test

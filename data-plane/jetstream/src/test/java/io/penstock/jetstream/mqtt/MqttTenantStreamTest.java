@@ -376,6 +376,38 @@ class MqttTenantStreamTest {
         }
 
         @Test
+        void aClientIsAcceptedOnlyOnceItsWillIsPublishedHoweverManyComeBefore() {
+            create();
+            regions.run(SECOND);
+            regions.cut(west);
+            Will large = new Will(message("s.a", "x".repeat(1_000_000)), 1, false, 0, -1);
+            for (int i = 0; i < 17; i++) {
+                new TestingAttachment(east.hosts, regions::run, "large" + i, large).session.detach(true, 0);
+            }
+            List<?> wills = east.a.subscribe("t");
+            dieWithWill("t");
+
+            assertThat(connect(null).ended).startsWith("UNAVAILABLE");
+            assertThat(wills).isEmpty();
+            regions.heal();
+            regions.run(60 * SECOND);
+            assertThat(connect(null).ended).isNull();
+            assertThat(wills).hasSize(1);
+        }
+
+        @Test
+        void aWillIsADeadLetterIfNobodyCanTellWhetherAStreamTakesIt() {
+            east.a.stream("HOME", "");
+            regions.cut(west);
+            create();
+            regions.run(30 * SECOND);
+            east.restart();
+            dieWithWill("s.a");
+            regions.run(330 * SECOND);
+            assertThat(east.a.messages(MqttStreams.DEAD_LETTERS)).isOne();
+        }
+
+        @Test
         void aWillIsCountedWhenItsStreamStaysAway() {
             create();
             regions.cut(west);

@@ -16,9 +16,12 @@ public final class MqttGuard {
     /** Has only counts. Without a control plane, clients have no other way to see dropped messages. */
     private static final String STATUS = "$JS.API.STREAM.MQTT_STATUS." + MqttStreams.QUEUE;
 
-    /** For the same reason, accounts outside the service can read and remove their dead letters. */
-    private static final Set<String> DEAD_LETTER_REQUESTS = Stream.of("INFO", "MSG.GET", "MSG.DELETE", "PURGE")
-            .map(verb -> "$JS.API.STREAM." + verb + "." + MqttStreams.DEAD_LETTERS)
+    /** For the same reason, accounts outside the service can read and remove their dead letters, and free a client id. */
+    private static final Set<String> OUTSIDE_THE_SERVICE = Stream.concat(
+                    Stream.of("INFO", "MSG.GET", "MSG.DELETE", "PURGE")
+                            .map(verb -> verb + "." + MqttStreams.DEAD_LETTERS),
+                    Stream.of("MQTT_REMOVE." + MqttStreams.QUEUE))
+            .map(request -> "$JS.API.STREAM." + request)
             .collect(Collectors.toUnmodifiableSet());
 
     private MqttGuard() {}
@@ -30,7 +33,7 @@ public final class MqttGuard {
             return false;
         }
         JetStreamLimits limits = call.account().limits();
-        if (DEAD_LETTER_REQUESTS.contains(call.subject()) && limits != null && !limits.pooled()) {
+        if (OUTSIDE_THE_SERVICE.contains(call.subject()) && limits != null && !limits.pooled()) {
             return false;
         }
         // Consumers' dead letters travel with a management inbox too, but on a tenant's behalf.
