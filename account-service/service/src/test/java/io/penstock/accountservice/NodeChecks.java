@@ -17,7 +17,9 @@ import io.penstock.accountservice.issue.ConnectionEvidence;
 import io.penstock.accountservice.operator.OperatorBootstrap;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.operator.SystemUser;
+import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.OperatorEntity;
+import io.penstock.accountservice.store.StoredTokens;
 import io.penstock.accountservice.sync.NodeClaims;
 import io.penstock.accountservice.sync.SystemConnections;
 import io.penstock.claims.AccountClaims;
@@ -28,6 +30,8 @@ import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.Permissions;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserLimits;
+import io.penstock.support.sql.Sql;
+import io.penstock.support.sql.Transaction;
 import io.penstock.testkit.ServerProcess;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.inject.Inject;
@@ -36,6 +40,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -72,6 +77,12 @@ abstract class NodeChecks {
 
     @Inject
     ConnectionEvidence evidence;
+
+    @Inject
+    Sql sql;
+
+    @Inject
+    Locks locks;
 
     private final TestingControlPlane controlPlane = new TestingControlPlane(TestingEnvironment.statementSecret());
     private String account;
@@ -278,6 +289,33 @@ abstract class NodeChecks {
         await().atMost(LIMIT)
                 .untilAsserted(() ->
                         assertThat(system.all().getFirst().lookup(publicKey)).containsExactly(current));
+        assertRefused(issued.text("creds"));
+    }
+
+    @Test
+    void aRevocationThatTheDatabaseLostSurvivesTheNextChangeWithoutARestart() throws Exception {
+        createAccountWithWorkers();
+        Answer issued = issue("worker", "w1");
+        AccountClaims stored =
+                StoredTokens.account(controlPlane.get("/accounts/" + account).text("jwt"), account);
+        long signedAt = stored.registered().issuedAt();
+        await().atMost(LIMIT).until(() -> Instant.now().getEpochSecond() > signedAt);
+        AccountClaims revoking = stored.toBuilder()
+                .revocations(Map.of(issued.text("user_public_key"), signedAt + 60))
+                .build();
+        // A rewritten table looks like a restored one. The change is due before the nodes have the newer claims,
+        // because the periodic comparison would otherwise find them.
+        Transaction.run(() -> sql.execute("cluster account_service.account using account_pkey"));
+        Transaction.run(() -> {
+            locks.exclusive("sync|" + account);
+            Transaction.run(() -> sql.update(
+                    "update account_service.account set revision = revision + 1 where account_id = ?", account));
+            String newer = operatorKeys.signAccount(revoking, signedAt + 1);
+            assertThat(system.all().getFirst().push(newer).complete()).isTrue();
+        });
+
+        assertSynced(putGroup("other"), 0);
+
         assertRefused(issued.text("creds"));
     }
 

@@ -9,6 +9,7 @@ import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.DatabaseLife;
 import io.penstock.accountservice.store.DeviceRecords;
 import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.StoredTokens;
@@ -45,7 +46,7 @@ public class AccountSync {
     private final DeviceRecords devices;
     private final Locks locks;
     private final Clock clock;
-    private final long startSecond;
+    private final DatabaseLife database;
 
     AccountSync(
             Accounts accounts,
@@ -58,6 +59,7 @@ public class AccountSync {
             NewerClaims newerClaims,
             DeviceRecords devices,
             Locks locks,
+            DatabaseLife database,
             Clock clock) {
         this.accounts = accounts;
         this.builder = builder;
@@ -69,7 +71,7 @@ public class AccountSync {
         this.newerClaims = newerClaims;
         this.devices = devices;
         this.locks = locks;
-        this.startSecond = clock.instant().getEpochSecond();
+        this.database = database;
         this.clock = clock;
     }
 
@@ -122,12 +124,13 @@ public class AccountSync {
         return equal && found.size() >= Math.max(1, nodes.nodes());
     }
 
-    /** The database may have been restored since a token was signed before this start, so the nodes are asked first. */
+    /** The database may have gone back in time since it stored an earlier token, so the nodes are asked first. */
     private void adoptNewerClaims(String accountId) {
+        long unbrokenSince = Transaction.call(database::unbrokenSince);
         AccountEntity account = Transaction.call(() -> accounts.findById(accountId));
         if (account == null
                 || account.jwt == null
-                || account.jwtIat >= startSecond
+                || account.jwtIat >= unbrokenSince
                 || account.state == AccountState.DELETED) {
             return;
         }
