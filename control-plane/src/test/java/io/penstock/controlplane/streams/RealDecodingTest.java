@@ -98,6 +98,22 @@ class RealDecodingTest extends ApiTest {
     }
 
     @Test
+    void aTransformedMessageIsDecodedByTheBindingOfItsPublishedSubject() throws Exception {
+        Map<String, String> swap = Map.of("src", "t.*.*", "dest", "t.{{wildcard(2)}}.{{wildcard(1)}}");
+        tenant.api()
+                .post(
+                        tenant.accountPath() + "/streams",
+                        Map.of("name", "T", "subjects", List.of("t.*.*"), "subject_transform", swap));
+        new Registry(tenant).bind("T", Map.of("filter", "t.order.*", "schema", "avro"));
+        messages = tenant.accountPath() + "/streams/T/messages";
+        for (String subject : List.of("t.order.eu", "t.other.order")) {
+            client.connection().jetStream().publish(subject, new byte[] {2});
+        }
+
+        assertThat(search("text", "paid")).containsExactly("1");
+    }
+
+    @Test
     void aDeadLetterIsDecodedByTheBindingOfItsOrigin() throws Exception {
         tenant.api().post(tenant.accountPath() + "/streams", Map.of("name", "JOBS", "subjects", List.of("jobs")));
         new Registry(tenant).bind("JOBS", Map.of("filter", "jobs", "schema", "avro"));

@@ -135,6 +135,34 @@ public final class SubjectTransform {
         return result.toString();
     }
 
+    /**
+     * A pattern that covers the subjects which this transform turns into {@code subject}, or null if it turns none into
+     * it. A token that the destination drops, hashes or cuts stays a wildcard.
+     */
+    public String origin(String subject) {
+        String[] parts = subject.split("\\.", -1);
+        String[] origin = source.split("\\.", -1);
+        for (int i = 0; i < tokens.size(); i++) {
+            TransformToken token = tokens.get(i);
+            if (i == parts.length || (token instanceof TransformToken.Literal(String text) && !text.equals(parts[i]))) {
+                return null;
+            }
+            if (token instanceof TransformToken.Wildcard(int index)) {
+                origin[wildcardPositions[index - 1]] = parts[i];
+            } else if (token instanceof TransformToken.Split || token instanceof TransformToken.Cut) {
+                // The positions of the later tokens are unknown.
+                return String.join(".", origin);
+            }
+        }
+        if (rest != (parts.length > tokens.size())) {
+            return null;
+        }
+        if (rest) {
+            origin[sourceTokens] = String.join(".", Arrays.copyOfRange(parts, tokens.size(), parts.length));
+        }
+        return String.join(".", origin);
+    }
+
     /** The transform from destination back to source of one made by {@link #reversible}. */
     public SubjectTransform reverse() throws InvalidTransformException {
         StringBuilder from = new StringBuilder();

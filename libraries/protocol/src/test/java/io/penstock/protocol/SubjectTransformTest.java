@@ -109,4 +109,19 @@ class SubjectTransformTest {
                 .isInstanceOf(InvalidTransformException.class)
                 .hasMessageContaining(rule);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.*.*, b.$2.$1, b.y.x, a.x.y",
+        "a.>, b.c.>, b.c.x.y, a.x.y",
+        "a.*.*, 'p.{{partition(3,1)}}.$2', p.1.y, a.*.y",
+        "*.*, '$1.{{split(2,-)}}', x.y.z, x.*",
+        "a.*, b.$1, c.x,",
+        "a.*, b.$1, b.x.y,",
+        "a.>, b.>, b,"
+    })
+    void findsTheSubjectsThatAResultCameFrom(String source, String destination, String result, String origin)
+            throws InvalidTransformException {
+        assertThat(SubjectTransform.of(source, destination).origin(result)).isEqualTo(origin);
+    }
 }

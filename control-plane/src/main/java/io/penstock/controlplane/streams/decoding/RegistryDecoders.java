@@ -2,10 +2,12 @@ package io.penstock.controlplane.streams.decoding;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Turns;
 import io.penstock.controlplane.streams.schema.BindingRows;
 import io.penstock.controlplane.streams.schema.SchemaTexts;
+import io.penstock.controlplane.streams.schema.StoredSubjects;
 import io.penstock.controlplane.streams.stream.Decoder;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.schema.Binding;
@@ -44,9 +46,11 @@ class RegistryDecoders implements Decoder.Factory {
     private final AccountAccess access;
     private final BindingRows bindings;
     private final SchemaTexts texts;
+    private final JetStream jetStream;
     private final Sql sql;
 
-    RegistryDecoders(AccountAccess access, BindingRows bindings, SchemaTexts texts, Sql sql) {
+    RegistryDecoders(AccountAccess access, BindingRows bindings, SchemaTexts texts, JetStream jetStream, Sql sql) {
+        this.jetStream = jetStream;
         this.access = access;
         this.bindings = bindings;
         this.texts = texts;
@@ -72,6 +76,13 @@ class RegistryDecoders implements Decoder.Factory {
             return read(() -> sql.exists("select from schema_text where account_id = ?1 limit 1", account)
                     ? Optional.of(bindings.bindings(account, stream))
                     : Optional.empty());
+        }
+
+        @Override
+        public StoredSubjects subjects(String stream) {
+            return JetStream.ifThere(() -> jetStream.streamAsKnown(account, stream))
+                    .map(StoredSubjects::of)
+                    .orElse(StoredSubjects.UNCHANGED);
         }
 
         @Override

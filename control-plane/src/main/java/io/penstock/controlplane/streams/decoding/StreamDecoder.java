@@ -3,9 +3,9 @@ package io.penstock.controlplane.streams.decoding;
 import com.google.common.base.Suppliers;
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.clients.broker.StreamScans;
+import io.penstock.controlplane.streams.schema.StoredSubjects;
 import io.penstock.controlplane.streams.stream.Decoder;
 import io.penstock.controlplane.streams.stream.Messages;
-import io.penstock.protocol.Subjects;
 import io.penstock.schema.Binding;
 import io.penstock.schema.Binding.Framing;
 import io.penstock.schema.SchemaType;
@@ -44,6 +44,8 @@ final class StreamDecoder implements Decoder {
         /** Returns nothing if the account has no schemas at all. */
         Optional<List<Binding>> bindings(String stream);
 
+        StoredSubjects subjects(String stream);
+
         Set<Integer> ids();
 
         Optional<Source> byId(int id, String preferredName);
@@ -55,14 +57,17 @@ final class StreamDecoder implements Decoder {
 
     private record Result(RawMessage message, Messages.DecodedPayload decoded) {}
 
+    private record Origin(List<Binding> bindings, StoredSubjects subjects) {}
+
     private record Wanted(int id, String name) {}
 
     private final Schemas schemas;
     private final Supplier<Optional<List<Binding>>> bindings;
     private final Supplier<Set<Integer>> ids;
+    private final Supplier<StoredSubjects> subjects;
     private final Map<Wanted, Optional<Source>> byId = new HashMap<>();
     private final Map<Binding, Optional<Source>> byBinding = new HashMap<>();
-    private final Map<String, List<Binding>> byOrigin = new HashMap<>();
+    private final Map<String, Origin> byOrigin = new HashMap<>();
 
     /** A search tests a message and then shows it. Weak, so that an idle tail keeps nothing. */
     private WeakReference<Result> last = new WeakReference<>(null);
@@ -70,6 +75,8 @@ final class StreamDecoder implements Decoder {
     StreamDecoder(Schemas schemas, String stream) {
         this.schemas = schemas;
         this.bindings = Suppliers.memoize(() -> schemas.bindings(stream));
+        this.subjects = Suppliers.memoize(
+                () -> bindings.get().orElseThrow().isEmpty() ? StoredSubjects.UNCHANGED : schemas.subjects(stream));
         this.ids = Suppliers.memoize(schemas::ids);
     }
 
@@ -88,7 +95,8 @@ final class StreamDecoder implements Decoder {
             return null;
         }
         Map<String, List<String>> headers = Messages.headers(message.headers());
-        Binding binding = matching(bindings.get().get(), message.subject())
+        Binding binding = subjects.get()
+                .binding(bindings.get().get(), message.subject())
                 .or(() -> deadLetterBinding(headers))
                 .orElse(null);
         List<String> header = headers.get(Binding.ID_HEADER);
@@ -118,16 +126,15 @@ final class StreamDecoder implements Decoder {
             return Optional.empty();
         }
         if (byOrigin.size() < MAX_ORIGINS) {
-            byOrigin.computeIfAbsent(
-                    stream.getFirst(), name -> schemas.bindings(name).orElse(List.of()));
+            byOrigin.computeIfAbsent(stream.getFirst(), this::origin);
         }
-        return matching(byOrigin.getOrDefault(stream.getFirst(), List.of()), subject.getFirst());
+        return Optional.ofNullable(byOrigin.get(stream.getFirst()))
+                .flatMap(origin -> origin.subjects.binding(origin.bindings, subject.getFirst()));
     }
 
-    private static Optional<Binding> matching(List<Binding> bindings, String subject) {
-        return bindings.stream()
-                .filter(one -> Subjects.matches(one.filter(), subject))
-                .findFirst();
+    private Origin origin(String stream) {
+        List<Binding> bound = schemas.bindings(stream).orElse(List.of());
+        return new Origin(bound, bound.isEmpty() ? StoredSubjects.UNCHANGED : schemas.subjects(stream));
     }
 
     private static Messages.DecodedPayload view(Source source, Decoded decoded) {

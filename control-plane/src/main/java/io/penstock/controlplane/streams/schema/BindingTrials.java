@@ -58,7 +58,7 @@ class BindingTrials {
     private SchemaBindingsTrial read(Scope caller, Browser.Query query, StreamInfo info, CompiledBundle bundle) {
         Browser.Range range = newest(query, info);
         Instant deadline = clock.instant().plus(MAX_TIME);
-        Tally tally = new Tally(caller, bundle, deadline);
+        Tally tally = new Tally(caller, bundle, StoredSubjects.of(info), deadline);
         Browser.Walk walk = browser.walk(query, range, () -> clock.instant().isAfter(deadline), tally::add);
         List<String> warnings = new ArrayList<>();
         if (walk.next() <= range.to() && tally.examined < MAX_MESSAGES) {
@@ -66,9 +66,6 @@ class BindingTrials {
         }
         if (tally.unfinished > 0) {
             warnings.add("Messages too large for a trial: " + tally.unfinished + ". The stream checks such messages.");
-        }
-        if (info.config().hasNonNull("subject_transform")) {
-            warnings.add("The trial sees subjects after the stream's transform. Publishes are matched before it.");
         }
         return new SchemaBindingsTrial(tally.examined, tally.checked, tally.violations.reversed(), warnings);
     }
@@ -93,13 +90,15 @@ class BindingTrials {
     private final class Tally {
         private final Scope caller;
         private final CompiledBundle bundle;
+        private final StoredSubjects subjects;
         private final List<SchemaViolation> violations = new ArrayList<>();
         private final Instant deadline;
         private int examined;
         private int unfinished;
         private int checked;
 
-        Tally(Scope caller, CompiledBundle bundle, Instant deadline) {
+        Tally(Scope caller, CompiledBundle bundle, StoredSubjects subjects, Instant deadline) {
+            this.subjects = subjects;
             this.caller = caller;
             this.bundle = bundle;
             this.deadline = deadline;
@@ -124,7 +123,8 @@ class BindingTrials {
             byte[] payload = message.payload();
             boolean marker = payload.length == 0
                     && (headers.containsKey("KV-Operation") || headers.containsKey("Nats-Marker-Reason"));
-            Binding binding = bundle.bundle().bindingFor(message.subject());
+            Binding binding = subjects.binding(bundle.bundle().bindings(), message.subject())
+                    .orElse(null);
             String tombstone = payload.length == 0 ? first(headers, Binding.TOMBSTONE_HEADER) : null;
             if (binding != null && !marker && !binding.takesTombstone(tombstone)) {
                 String id = first(headers, Binding.ID_HEADER);

@@ -56,7 +56,11 @@ class BindingsTest extends TenantWithBroker {
                 .body();
         assertHas(tried, "examined:100,checked:1");
         assertHas(tried.at("/violations/0"), "seq:'4',rejected:false");
-        assertThat(tried.at("/warnings/0").asText()).contains("transform");
+        configure("S", "subject_transform:{src:'t.>',dest:'s.>'}");
+        assertHas(
+                put(BINDINGS + "?dry_run=true", BOUND.replace("s.created", "t.created"))
+                        .body(),
+                "checked:1,warnings:[]");
 
         String violation = "subject:'a',schema:'b',version:4,path:'c',rule:'d',rejected:true";
         answers.on(
