@@ -178,6 +178,36 @@ class LongRequestTest {
         assertThat(direct("{\"multi_last\":[\"s.>\"]}").getFirst().status()).startsWith("413");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "memory"})
+    void aLargeMultiLastHasEveryKeyOfOneMomentWhileAllAreReplaced(String storage) {
+        node.createStream(
+                "S",
+                "\"subjects\":[\"s.>\"],\"allow_direct\":true,\"max_msgs_per_subject\":1,\"storage\":\"" + storage
+                        + "\"");
+        String value = "x".repeat(200_000);
+        int[] written = {0};
+        Runnable write = () -> node.send("s." + (39 - written[0]++ % 40), null, value);
+        for (int i = 0; i < 40; i++) {
+            write.run();
+        }
+        node.loop.runAll();
+        long before = node.hosts.accounts().get("A").memory().bytes();
+        // The first write replaces the message that is sent last.
+        written[0] = 39;
+        betweenTasks(3, () -> betweenTasks(20, write));
+
+        List<Message> got = direct("{\"multi_last\":[\"s.*\"]}");
+
+        long upTo = Long.parseLong(got.getLast().header("Nats-UpTo-Sequence"));
+        assertThat(got.subList(0, got.size() - 1))
+                .allMatch(message -> Long.parseLong(message.header("Nats-Sequence")) <= upTo)
+                .extracting(message -> message.header("Nats-Subject"))
+                .doesNotHaveDuplicates()
+                .hasSize(40);
+        assertThat(node.hosts.accounts().get("A").memory().bytes()).isLessThan(before + value.length());
+    }
+
     @Test
     void manyLongRequestsWaitInTheQueueAndAreAllAnswered() {
         fill();

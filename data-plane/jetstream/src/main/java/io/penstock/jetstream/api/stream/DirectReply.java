@@ -16,7 +16,7 @@ import io.penstock.storage.StoredMessage;
 final class DirectReply {
 
     private static final int STEP_MESSAGES = 1024;
-    private static final int STEP_BYTES = 1 << 20;
+    static final int STEP_BYTES = 1 << 20;
 
     private final ApiCall call;
     private final StreamMachine stream;
@@ -62,12 +62,17 @@ final class DirectReply {
     }
 
     boolean isFull() {
-        return messages >= maxMessages || bytes >= maxBytes;
+        return isFull(messages, bytes);
     }
 
-    /** Whether one step sends a further message after so many. */
-    boolean fitsStep(int count, long size) {
-        return count < maxMessages && size < Math.min(maxBytes, STEP_BYTES);
+    /** Whether the request wants no further message after so many. */
+    boolean isFull(int count, long size) {
+        return count >= maxMessages || size >= maxBytes;
+    }
+
+    /** What a message counts towards the request's {@code max_bytes}. */
+    static long size(StoredMessage message) {
+        return (long) message.subject().length() + message.headers().length + message.payload().length;
     }
 
     /** Whether the present step has sent enough. The count then begins anew. */
@@ -92,7 +97,7 @@ final class DirectReply {
     /** Sends one message of several; {@code pending} are left behind it. */
     void next(StoredMessage message, long pending) {
         send(message, progress(pending));
-        long size = (long) message.subject().length() + message.headers().length + message.payload().length;
+        long size = size(message);
         last = message.sequence();
         messages++;
         bytes += size;

@@ -10,12 +10,14 @@ import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * A direct get of the last message of many subjects. Without an upper bound in the request, it also reads what was
- * published between its steps, so that the result is that of one moment.
+ * published between its steps. It loads all messages before it sends the first, so that the result is that of one moment.
  */
 final class MultiLastGet implements SlicedRequest.Work {
 
@@ -35,13 +37,15 @@ final class MultiLastGet implements SlicedRequest.Work {
     private final ArrayDeque<String> unresolved = new ArrayDeque<>();
 
     /** Messages loaded before the first is sent, by sequence. The account is charged for them. */
-    private Map<Long, StoredMessage> gathered = Map.of();
+    private final Map<Long, StoredMessage> gathered = new HashMap<>();
 
-    private long gatheredBytes;
     private long upTo;
     private String after;
     private boolean listed;
     private boolean anyMatch;
+
+    /** Whether the account lacked the memory to hold all of the result. */
+    private boolean unheld;
 
     /** The result in rising order; null while it is being collected. */
     private long[] sequences;
@@ -75,10 +79,12 @@ final class MultiLastGet implements SlicedRequest.Work {
                 reply.status("404 No Results");
                 return Next.DONE;
             }
+            lasts.replaceAll((subject, last) -> store.storedSize(last) > 0 ? last : lastUpTo(store, subject));
+            lasts.values().removeIf(last -> last == 0 || last < lowest);
             long[] sorted =
                     lasts.values().stream().mapToLong(Long::longValue).sorted().toArray();
-            if (store.archivedBytes() > 0) {
-                gather(store, sorted);
+            if (!gather(store, sorted)) {
+                return Next.STEP;
             }
             sequences = sorted;
         }
@@ -86,32 +92,49 @@ final class MultiLastGet implements SlicedRequest.Work {
     }
 
     /**
-     * Loads what the first step will send. After each fetch from the archive the request catches up again, so a subject
-     * that is written meanwhile stays in the result.
+     * Loads a slice of the result, and returns false if more is to be loaded. A slice grows by what was replaced since
+     * the last one, so that writers cannot keep the request from ending.
      */
-    private void gather(StreamStore store, long[] sorted) {
-        Map<Long, StoredMessage> earlier = gathered;
-        close();
-        gathered = new HashMap<>();
-        for (long sequence : sorted) {
-            long size = store.storedSize(sequence);
-            if (!reply.fitsStep(gathered.size(), gatheredBytes) || account.memoryRefusal(size) != null) {
-                return;
-            }
-            if (size > 0) {
-                gathered.put(sequence, earlier.containsKey(sequence) ? earlier.get(sequence) : store.load(sequence));
-                gatheredBytes += size;
-                account.shared().memory().charge(size);
+    private boolean gather(StreamStore store, long[] sorted) {
+        long room = DirectReply.STEP_BYTES;
+        for (long sequence : List.copyOf(gathered.keySet())) {
+            if (Arrays.binarySearch(sorted, sequence) < 0) {
+                room += DirectReply.size(release(sequence));
             }
         }
+        long bytes = 0;
+        for (int i = 0; i < sorted.length && !reply.isFull(i, bytes); i++) {
+            StoredMessage message = gathered.get(sorted[i]);
+            if (message == null) {
+                if (room <= 0) {
+                    return false;
+                }
+                if (account.memoryRefusal(store.storedSize(sorted[i])) != null) {
+                    unheld = true;
+                    return true;
+                }
+                message = store.load(sorted[i]);
+                if (message == null) {
+                    continue;
+                }
+                gathered.put(sorted[i], message);
+                account.shared().memory().charge(DirectReply.size(message));
+                room -= DirectReply.size(message);
+            }
+            bytes += DirectReply.size(message);
+        }
+        return true;
+    }
+
+    private StoredMessage release(long sequence) {
+        StoredMessage message = gathered.remove(sequence);
+        account.shared().memory().charge(-DirectReply.size(message));
+        return message;
     }
 
     @Override
     public void close() {
-        if (gatheredBytes > 0) {
-            account.shared().memory().charge(-gatheredBytes);
-            gatheredBytes = 0;
-        }
+        List.copyOf(gathered.keySet()).forEach(this::release);
     }
 
     private boolean collect(StreamStore store) {
@@ -166,16 +189,18 @@ final class MultiLastGet implements SlicedRequest.Work {
         }
     }
 
-    /** Sends all in one step unless they are large, so that no small value is replaced in between. */
     private Next send(StreamStore store) {
         for (; position < sequences.length && !reply.isFull(); position++) {
             if (reply.endsStep()) {
                 return Next.STEP;
             }
             long sequence = sequences[position];
-            StoredMessage message = gathered.containsKey(sequence) ? gathered.get(sequence) : store.load(sequence);
+            StoredMessage message = gathered.containsKey(sequence) ? release(sequence) : store.load(sequence);
             if (message != null) {
                 reply.next(message, sequences.length - position - 1L);
+            } else if (unheld) {
+                reply.status("429 Too Many Requests");
+                return Next.DONE;
             }
         }
         reply.end((long) sequences.length - position, "Nats-UpTo-Sequence: " + upTo + "\r\n");
