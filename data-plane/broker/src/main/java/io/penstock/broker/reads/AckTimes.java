@@ -27,7 +27,7 @@ public final class AckTimes {
     private static final byte[] PUBLISH_ACK = "{\"stream\":\"".getBytes(US_ASCII);
     private static final byte[] TYPED = "{\"type\":\"".getBytes(US_ASCII);
     private static final byte[][] OTHER_ACKS = {
-        "{\"type\":\"ack\",\"seq\"".getBytes(US_ASCII), response("purge"), response("msg_delete")
+        "{\"type\":\"ack\",\"seq\"".getBytes(US_ASCII), response("purge"), response("msg_delete"), response("delete")
     };
 
     private final LongSupplier nanoTime;

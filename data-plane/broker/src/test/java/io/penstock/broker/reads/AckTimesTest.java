@@ -28,7 +28,12 @@ class AckTimesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"{\"stream\":\"a\\\"b\"}", "{\"type\":\"io.nats.jetstream.api.v1.stream_purge_response\"}"})
+    @ValueSource(
+            strings = {
+                "{\"stream\":\"a\\\"b\"}",
+                "{\"type\":\"io.nats.jetstream.api.v1.stream_purge_response\"}",
+                "{\"type\":\"io.nats.jetstream.api.v1.stream_delete_response\",\"success\":true}"
+            })
     void anAckWithoutAPlainNameCountsForAllStreams(String ack) {
         acks.delivered(content(ack));
         assertThat(headers("$JS.API.DIRECT.GET.B")).contains("Penstock-Acked");

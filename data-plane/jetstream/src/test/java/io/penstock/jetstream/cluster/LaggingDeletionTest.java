@@ -3,9 +3,16 @@ package io.penstock.jetstream.cluster;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.ReadMarks;
 import io.penstock.jetstream.Answers;
 import io.penstock.jetstream.TestingMembers;
+import io.penstock.jetstream.TestingSimNode;
+import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +44,35 @@ class LaggingDeletionTest {
                 .isTrue();
 
         assertThat(leader.host.stream(name)).isNull();
+    }
+
+    @Test
+    void aLaggingFollowerShowsNoMessageToTheClientThatDeletedTheStream() {
+        cluster.awaitGroups(3);
+        cluster.create("S", 3, "\"allow_direct\":true");
+        cluster.publish("S.1", "old", "1");
+        cluster.nodes.run(5 * SECOND);
+        String slow = cluster.members.keySet().stream()
+                .filter(node -> !node.equals(cluster.leader("S")) && !node.equals(cluster.metaLeader().name))
+                .findFirst()
+                .orElseThrow();
+        cluster.nodes.deafen(slow, cluster.info("S").at("/cluster/raft_group").asText());
+        assertThat(Answers.error(cluster.api("STREAM.DELETE.S", ""))).isZero();
+        var _ = cluster.nodes.loop(slow).schedule(SECOND / 2, cluster.nodes::heal);
+
+        assertThat(get(slow)).as("for another client").containsExactly("old");
+        assertThat(get(slow, ReadMarks.ACKED, "0")).doesNotContain("old");
+    }
+
+    private List<String> get(String node, String... headers) {
+        InternalClient client = cluster.router.client(node);
+        String inbox = "_INBOX.get" + headers.length;
+        List<String> payloads = new ArrayList<>();
+        var _ = client.subscribe(
+                inbox, message -> payloads.add(Message.of(message).payload()));
+        client.publish("$JS.API.DIRECT.GET.S.S.1", inbox, TestingSimNode.headers(headers), new byte[0]);
+        cluster.nodes.run(headers.length == 0 ? SECOND / 10 : 5 * SECOND);
+        return payloads;
     }
 
     @ParameterizedTest
