@@ -159,10 +159,15 @@ record Runbook(Cluster cluster, Streams streams, Admin admin) {
         cluster.say("the cluster is recovered from " + survivor.name());
     }
 
-    /** Removes a node from the cluster. The request is repeated, since the metadata may be without a leader. */
+    /** Removes a node from the cluster, and gives up the streams that only it has. */
     void remove(Member machine) {
+        remove(machine, "{\"peer\":\"" + machine.name() + "\",\"abandon_streams\":true}");
+    }
+
+    /** The request is repeated, since the metadata may be without a leader. */
+    private void remove(Member machine, String request) {
         cluster.await(machine.name() + " is removed", () -> {
-            JsonNode answer = cluster.any().ask("sys", "SERVER.REMOVE", peer(machine));
+            JsonNode answer = cluster.any().ask("sys", "SERVER.REMOVE", request);
             return answer.path("success").asBoolean()
                     || answer.at("/error/err_code").asInt() == NOT_A_MEMBER;
         });
@@ -178,7 +183,7 @@ record Runbook(Cluster cluster, Streams streams, Admin admin) {
                         .path("success")
                         .asBoolean());
         awaitBalancer(machine, "drain", "drained");
-        remove(machine);
+        remove(machine, peer(machine));
         cluster.await(machine, "knows of its removal", _ -> machine.health("").contains("removed"));
         machine.node().stop();
     }

@@ -43,7 +43,7 @@ class UsageAfterLossTest {
     }
 
     private void remove(String node) {
-        assertThat(error(cluster.system("SERVER.REMOVE", "{\"peer\":\"" + node + "\"}")))
+        assertThat(error(cluster.system("SERVER.REMOVE", "{\"peer\":\"" + node + "\",\"abandon_streams\":true}")))
                 .isZero();
         cluster.nodes.run(5 * SECOND);
     }

@@ -14,10 +14,12 @@ import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.membership.MembershipStatus;
+import io.penstock.jetstream.cluster.meta.GroupIndex;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.loop.OnLoop;
@@ -181,8 +183,8 @@ public final class SystemApi {
     private void dispatch(Call call, String action, String type, String[] tokens) throws InvalidJsonException {
         switch (action) {
             case "META.LEADER" -> stepDown(call, type);
-            case "SERVER.REMOVE" -> change(call, type, NodeEntry.State.REMOVED);
-            case "SERVER.EVACUATE" -> change(call, type, NodeEntry.State.DRAINING);
+            case "SERVER.REMOVE" -> remove(call, type);
+            case "SERVER.EVACUATE" -> evacuate(call, type);
             case "ACCOUNT.PURGE" -> purge(call, type, Subjects.toUtf8(tokens[tokens.length - 1]));
             default -> {
                 if (tokens.length == 7 && tokens[4].equals("MOVE")) {
@@ -231,25 +233,47 @@ public final class SystemApi {
         return fit.getFirst();
     }
 
-    private void change(Call call, String type, NodeEntry.State state) throws InvalidJsonException {
+    private void evacuate(Call call, String type) throws InvalidJsonException {
+        NodeEntry node = member(call, read(call, RequestBodies.Peer.class));
+        if (node.state() == NodeEntry.State.DRAINING) {
+            success(call, type, "success");
+            return;
+        }
+        MetaRecord change = new MetaRecord.NodeChanged(node.name(), NodeEntry.State.DRAINING);
+        propose(call, type, List.of(change), "success", () -> {});
+    }
+
+    private void remove(Call call, String type) throws InvalidJsonException {
+        RequestBodies.Removal asked = read(call, RequestBodies.Removal.class);
+        String name = member(call, new RequestBodies.Peer(asked.peer(), asked.peerId()))
+                .name();
+        GroupIndex alone = machine.state().groupStreams(SoloNames.group(name));
+        if (alone.size() > 0 && !asked.abandonStreams()) {
+            StreamAssignment first = alone.all().iterator().next();
+            throw JsError.CLUSTER_NO_PEERS.raise(
+                    ("%s has the only replica of %s > %s%s: drain the node first, or, if its"
+                                    + " store is gone for good, send $JS.API.SERVER.REMOVE with {\"peer\":\"%s\",\"abandon_streams\":true}")
+                            .formatted(
+                                    name,
+                                    first.account(),
+                                    first.stream(),
+                                    alone.size() > 1 ? " and " + (alone.size() - 1) + " more" : "",
+                                    name));
+        }
+        MetaRecord change = new MetaRecord.NodeChanged(name, NodeEntry.State.REMOVED);
+        propose(call, type, List.of(change), "success", () -> removed(call.client(), name));
+    }
+
+    private NodeEntry member(Call call, RequestBodies.Peer asked) {
         if (call.body().length == 0) {
             throw JsError.BAD_REQUEST.raise();
         }
-        RequestBodies.Peer asked = read(call, RequestBodies.Peer.class);
         String name = node(machine.state(), asked.peer(), asked.peerId());
         NodeEntry node = name == null ? null : machine.state().node(name);
         if (node == null || node.state() == NodeEntry.State.REMOVED) {
             throw JsError.CLUSTER_SERVER_NOT_MEMBER.raise();
         }
-        if (node.state() == state) {
-            success(call, type, "success");
-            return;
-        }
-        propose(call, type, List.of(new MetaRecord.NodeChanged(name, state)), "success", () -> {
-            if (state == NodeEntry.State.REMOVED) {
-                removed(call.client(), name);
-            }
-        });
+        return node;
     }
 
     private void removed(InternalClient client, String name) {

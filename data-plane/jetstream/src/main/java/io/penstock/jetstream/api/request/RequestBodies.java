@@ -22,6 +22,12 @@ public final class RequestBodies {
             @JsonProperty("offset") int offset,
             @JsonProperty("subject") String subject) {}
 
+    /** The removal of a node, which may give up the streams that only this node has. */
+    public record Removal(
+            @JsonProperty("peer") String peer,
+            @JsonProperty("peer_id") String peerId,
+            @JsonProperty("abandon_streams") boolean abandonStreams) {}
+
     /** A node, by name or short name. */
     public record Peer(
             @JsonProperty("peer") String peer,

@@ -365,7 +365,7 @@ class LostStoresTest {
         String node = create("S", 1, "\"allow_direct\":true").getFirst();
         cluster.crash(node, false);
         cluster.nodes.run(15 * SECOND);
-        assertThat(error(cluster.system("SERVER.REMOVE", "{\"peer\":\"" + node + "\"}")))
+        assertThat(error(cluster.system("SERVER.REMOVE", "{\"peer\":\"" + node + "\",\"abandon_streams\":true}")))
                 .isZero();
 
         // Clients reach it, and the other nodes do not.
@@ -381,12 +381,45 @@ class LostStoresTest {
         assertThat(cluster.members.get(node).cluster.reports().problem()).contains("was removed");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "memory"})
+    void aNodeWithTheOnlyReplicaOfAStreamIsRemovedOnlyAfterItsDrain(String storage) {
+        start(10, 4);
+        String node = create("S", 1, "\"storage\":\"" + storage + "\"").getFirst();
+        String peer = "{\"peer\":\"" + node + "\"}";
+
+        assertThat(cluster.system("SERVER.REMOVE", peer)
+                        .at("/error/description")
+                        .asText())
+                .contains(node + " has the only replica of A > S: drain");
+        assertThat(error(cluster.system("SERVER.EVACUATE", peer))).isZero();
+        cluster.nodes.pollUntil(() -> cluster.system("SERVER.REMOVE", peer).has("success"), 120 * SECOND);
+
+        cluster.nodes.run(15 * SECOND);
+        assertThat(messages("S")).isEqualTo(5);
+    }
+
+    @Test
+    void aNodeThatIsOnlyDownKeepsItsStreams() {
+        start(9, 3);
+        String node = create("S", 1, "").getFirst();
+        cluster.crash(node, false);
+        cluster.nodes.run(15 * SECOND);
+
+        assertThat(error(cluster.system("SERVER.REMOVE", "{\"peer\":\"" + node + "\"}")))
+                .isEqualTo(10005);
+
+        cluster.restart(node);
+        awaitWhole();
+        assertThat(messages("S")).isEqualTo(5);
+    }
+
     @Test
     void aNodeThatIsRemovedWhileItRunsStopsServing() {
         start(10, 3);
         String node = create("S", 1, "").getFirst();
 
-        assertThat(error(cluster.system("SERVER.REMOVE", "{\"peer\":\"" + node + "\"}")))
+        assertThat(error(cluster.system("SERVER.REMOVE", "{\"peer\":\"" + node + "\",\"abandon_streams\":true}")))
                 .isZero();
 
         cluster.nodes.run(15 * SECOND);
