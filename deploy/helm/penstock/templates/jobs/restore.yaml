@@ -1,5 +1,8 @@
 {{- with .Values.backup.restore.name }}
 {{- $arguments := concat (list "backup" "restore") (ternary list (list (printf "--backup=%s" .)) (eq . "latest")) }}
+{{- with $.Values.backup.restore.connectors }}
+{{- $arguments = append $arguments (printf "--%s-connectors" .) }}
+{{- end }}
 apiVersion: batch/v1
 kind: Job
 metadata:

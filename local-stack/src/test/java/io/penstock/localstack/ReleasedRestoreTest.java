@@ -9,7 +9,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +22,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 class ReleasedRestoreTest {
     static final List<String> WITH_BACKUPS = TestingStack.RELEASES.subList(1, TestingStack.RELEASES.size());
 
+    private static final String PROMPT = "Start the services and the nodes now";
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
@@ -29,15 +33,7 @@ class ReleasedRestoreTest {
     @ParameterizedTest
     @FieldSource("WITH_BACKUPS")
     void theRestoredServiceIsWholeAndItsNewWritesSurviveAKill(String release) throws Exception {
-        JsonNode tenant = TestingStack.unpackRelease(release, released);
-        TestingStack.unpack(release, "service-backup-test-keys.tar.gz", released);
-        // An operator keeps these apart from the backup.
-        Files.copy(released.resolve("secrets.json"), folder.resolve("secrets.json"));
-        Files.copy(released.resolve("plans.yaml"), folder.resolve("plans.yaml"));
-        Files.copy(
-                released.resolve("kek"),
-                Files.createDirectories(folder.resolve("data/account-service")).resolve("kek"));
-
+        JsonNode tenant = unpack(release);
         try (TestingStack running = new TestingStack(folder)) {
             restore(running);
             TestingReleasedTenant api = new TestingReleasedTenant(release, running.stack, tenant);
@@ -48,17 +44,58 @@ class ReleasedRestoreTest {
         }
     }
 
+    @Test
+    void aConnectorThatWouldStartStopsTheRestoreUntilTheOperatorChooses() throws Exception {
+        var _ = unpack(WITH_BACKUPS.getLast());
+        try (TestingStack running = new TestingStack(folder)) {
+            running.start(running.stack.service("postgres"));
+            AdminSettings.write(running.stack);
+            assertThat(restoreDatabases(running.stack)).contains(PROMPT);
+            running.execute("control_plane", "update control_plane.connector set paused = false");
+
+            assertThat(restoreDatabases(running.stack, "--start-connectors")).contains(PROMPT);
+            assertThat(restoreDatabases(running.stack))
+                    .contains("--pause-connectors")
+                    .doesNotContain(PROMPT);
+            assertThat(restoreDatabases(running.stack, "--pause-connectors")).contains(PROMPT);
+            assertThat(restoreDatabases(running.stack)).as("no connector runs").contains(PROMPT);
+        }
+    }
+
+    private JsonNode unpack(String release) throws Exception {
+        JsonNode tenant = TestingStack.unpackRelease(release, released);
+        TestingStack.unpack(release, "service-backup-test-keys.tar.gz", released);
+        // An operator keeps these apart from the backup.
+        Files.copy(released.resolve("secrets.json"), folder.resolve("secrets.json"));
+        Files.copy(released.resolve("plans.yaml"), folder.resolve("plans.yaml"));
+        Files.copy(
+                released.resolve("kek"),
+                Files.createDirectories(folder.resolve("data/account-service")).resolve("kek"));
+        return tenant;
+    }
+
+    /** Returns the output of a restore that waits for no service. */
+    private String restoreDatabases(Stack stack, String... options) throws Exception {
+        Path log = folder.resolve("restore.log");
+        Process restore = startRestore(stack, log, Stream.concat(Stream.of("--wait-minutes=0"), Stream.of(options)));
+        try {
+            assertThat(restore.waitFor(5, TimeUnit.MINUTES)).isTrue();
+            return Files.readString(log);
+        } finally {
+            restore.destroyForcibly();
+        }
+    }
+
     private void restore(TestingStack running) throws Exception {
         Stack stack = running.stack;
         running.start(stack.service("postgres"));
         AdminSettings.write(stack);
         Path log = folder.resolve("restore.log");
-        Process restore = startRestore(stack, log);
+        Process restore = startRestore(stack, log, Stream.empty());
         try {
-            String prompt = "Start the services and the nodes now";
             TestingStack.await(
-                    prompt, () -> !restore.isAlive() || Files.readString(log).contains(prompt));
-            assertThat(log).content().contains(prompt);
+                    PROMPT, () -> !restore.isAlive() || Files.readString(log).contains(PROMPT));
+            assertThat(log).content().contains(PROMPT);
             running.extendTokens();
             for (String service : List.of("account-service", "node-a", "billing", "control-plane")) {
                 running.start(stack.service(service));
@@ -71,19 +108,20 @@ class ReleasedRestoreTest {
         }
     }
 
-    private Process startRestore(Stack stack, Path log) throws IOException {
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-jar",
-                        TestingStack.CHECKOUT
-                                .resolve("deploy/admin/target/penstock-admin.jar")
-                                .toString(),
-                        "backup",
-                        "restore",
-                        "--config=" + stack.home().adminSettings(),
-                        "--from=" + released.resolve("backups"),
-                        "--key-file=" + released.resolve("backup.key"),
-                        "--wrapping-key=" + released.resolve("kek"))
+    private Process startRestore(Stack stack, Path log, Stream<String> options) throws IOException {
+        Stream<String> command = Stream.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-jar",
+                TestingStack.CHECKOUT
+                        .resolve("deploy/admin/target/penstock-admin.jar")
+                        .toString(),
+                "backup",
+                "restore",
+                "--config=" + stack.home().adminSettings(),
+                "--from=" + released.resolve("backups"),
+                "--key-file=" + released.resolve("backup.key"),
+                "--wrapping-key=" + released.resolve("kek"));
+        return new ProcessBuilder(Stream.concat(command, options).toList())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

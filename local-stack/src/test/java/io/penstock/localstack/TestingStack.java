@@ -177,7 +177,7 @@ final class TestingStack implements AutoCloseable {
         }
     }
 
-    private void execute(String database, String sql) throws SQLException {
+    void execute(String database, String sql) throws SQLException {
         String url = "jdbc:postgresql://127.0.0.1:" + stack.ports().postgres() + "/" + database;
         try (Connection connection = DriverManager.getConnection(
                         url, "postgres", stack.secrets().postgresSuperuser());

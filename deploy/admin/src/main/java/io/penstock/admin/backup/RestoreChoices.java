@@ -25,6 +25,16 @@ final class RestoreChoices {
             description = "Keeps the MQTT streams that devices created after the backup's were lost.")
     boolean keepMqtt;
 
+    @Option(
+            names = "--start-connectors",
+            description = "Lets the tenants' connectors go on, because the original installation is gone.")
+    boolean startConnectors;
+
+    @Option(
+            names = "--pause-connectors",
+            description = "Pauses the tenants' connectors, as a trial beside the original installation needs.")
+    boolean pauseConnectors;
+
     @Option(names = "--keep-keys", description = "Uses the key folder as it is, with its newer revocations.")
     boolean keepKeys;
 

@@ -83,6 +83,9 @@ final class RestoreRun {
         if (choices.keepMqtt && choices.replaceMqtt) {
             throw new AdminException("give either --keep-mqtt or --replace-mqtt");
         }
+        if (choices.startConnectors && choices.pauseConnectors) {
+            throw new AdminException("give either --start-connectors or --pause-connectors");
+        }
         progress.say("Backup " + source.backup().id() + ": " + Context.summary(manifest));
         manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
         if (!manifest.missing().isEmpty() && !choices.allowMissing) {
@@ -108,6 +111,12 @@ final class RestoreRun {
         }
         if (stage == Stage.NOT_STARTED) {
             databases.restore(/* holdAccounts= */ !choices.databasesOnly);
+        }
+        // Nodes that kept their streams show that this is the installation itself, and no trial beside it.
+        if (choices.pauseConnectors) {
+            databases.connectors().pause();
+        } else if (!choices.startConnectors && !choices.databasesOnly) {
+            databases.connectors().requireNoneRunning();
         }
         services.run();
         if (!choices.databasesOnly || stage != Stage.NOT_STARTED) {
@@ -205,10 +214,7 @@ final class RestoreRun {
             if (choices.replaceMqtt) {
                 newer.delete();
             } else {
-                newer.keep(
-                        manifest.streams(),
-                        choices.keepMqtt || choices.keepStreams,
-                        choices.keepMqtt || choices.allowMissing);
+                newer.keep(choices.keepMqtt);
             }
             databases.markStreamsStarted();
         }

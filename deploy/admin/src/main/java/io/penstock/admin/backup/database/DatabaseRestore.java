@@ -161,6 +161,10 @@ public final class DatabaseRestore {
         }
     }
 
+    public RestoredConnectors connectors() {
+        return new RestoredConnectors(databases.get(Database.CONTROL_PLANE));
+    }
+
     public void markStreamsStarted() {
         try (Session session = connect(Database.ACCOUNT_SERVICE)) {
             mark(session, Stage.STREAMS_STARTED);

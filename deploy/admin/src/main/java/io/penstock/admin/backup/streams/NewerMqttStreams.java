@@ -97,18 +97,13 @@ public final class NewerMqttStreams {
         return byAccount.getOrDefault(copy.account(), List.of()).stream().anyMatch(found -> found.isIn(copy));
     }
 
-    /**
-     * Warns of each stream, and stops the restore unless all may stay.
-     *
-     * @param sameRegion whether a stream may stay in a region for which the backup has a copy
-     * @param otherRegion whether a stream may stay in any other region
-     */
-    public void keep(List<StreamCopy> copies, boolean sameRegion, boolean otherRegion) {
+    /** Warns of each stream, and stops the restore unless the operator has chosen to keep them. */
+    public void keep(boolean chosen) {
         List<Found> all = byAccount.values().stream().flatMap(List::stream).toList();
         all.forEach(found -> workers.progress()
                 .warn("stream %s of account %s in %s is not the backup's, and has %d messages"
                         .formatted(found.name, found.account, found.region.name(), found.messages)));
-        if (!all.stream().allMatch(found -> copies.stream().anyMatch(found::isIn) ? sameRegion : otherRegion)) {
+        if (!all.isEmpty() && !chosen) {
             throw new AdminException("devices have reconnected and created new MQTT streams. Run this restore again"
                     + " with --replace-mqtt to delete them and restore the backup's sessions and retained messages,"
                     + " or with --keep-mqtt to keep them.");

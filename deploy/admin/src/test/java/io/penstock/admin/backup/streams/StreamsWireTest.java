@@ -192,7 +192,7 @@ class StreamsWireTest {
                     .close();
         }
         List<Manifest.StreamCopy> copies = copy().copies();
-        NewerMqttStreams.find(nodes, copies, workers).keep(copies, false, false);
+        NewerMqttStreams.find(nodes, copies, workers).keep(/* chosen= */ false);
         deleteMqtt();
         try (MqttWireClient early = device(mqttPort, "early")) {
             early.publish(Publish.of("b", "newer", 1).retained());
@@ -201,8 +201,8 @@ class StreamsWireTest {
         StreamRestore restore = new StreamRestore(nodes, backup, copies, workers);
         NewerMqttStreams newer = NewerMqttStreams.find(nodes, copies, workers);
         assertThat(restore.existing(newer)).isEmpty();
-        newer.keep(copies, /* sameRegion= */ true, /* otherRegion= */ false);
-        assertThatThrownBy(() -> newer.keep(copies, /* sameRegion= */ false, /* otherRegion= */ true))
+        newer.keep(/* chosen= */ true);
+        assertThatThrownBy(() -> newer.keep(/* chosen= */ false))
                 .hasMessageContainingAll("reconnected", "--replace-mqtt");
         newer.delete();
         restore.restore(/* survivors= */ true);
