@@ -161,7 +161,7 @@ function ConfirmSkip({ connector, blocked, onClose }: { connector: Connector; bl
       title={message ? 'Skip a message of' : 'Skip the lost records of'}
       name={connector.name}
       impact={[{ what: 'Messages copied', figure: count(connector.status.copied) }]}
-      consequence={`${blocked.reason} The connector continues without copying ${message ? 'this message' : 'them'}. There is no undo.`}
+      consequence={`${blocked.reason} ${message ? 'The connector continues without copying this message. ' : ''}There is no undo.`}
       onConfirm={async () => {
         await skipPosition(connector, blocked.position);
         noteDone('Skipped.');

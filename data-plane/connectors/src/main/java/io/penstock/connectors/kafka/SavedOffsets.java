@@ -79,6 +79,15 @@ final class SavedOffsets {
         positions.put(STREAM, identity);
     }
 
+    /** Adopts a restored stream with these offsets, and saves that at once. */
+    void restart(String identity, Map<TopicPartition, Long> offsets) {
+        adoptStream(identity);
+        offsets.forEach(
+                (partition, offset) -> positions.put(Integer.toString(partition.partition()), Long.toString(offset)));
+        positions.remove(Positions.SKIP);
+        progress.savePositions(Map.copyOf(positions));
+    }
+
     /** The stream's identity before its last restore. */
     Optional<String> formerStream() {
         return Optional.ofNullable(positions.get(FORMER_STREAM));

@@ -9,7 +9,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -25,10 +27,12 @@ record StartOffsets(ConnectorContext context, StreamWriter<?> writer, SavedOffse
         boolean restored = saved.belongToAnotherStream(writer.stream().identity());
         boolean firstRun = context.resets() == 0 && saved.offset(0).isEmpty();
         Map<TopicPartition, Long> starts = new HashMap<>(initial);
+        Set<String> unknown = new TreeSet<>();
         for (Map.Entry<TopicPartition, Long> start : starts.entrySet()) {
             TopicPartition partition = start.getKey();
             if (restored) {
-                start.setValue(afterRestore(partition, start.getValue()));
+                afterRestore(partition, start.getValue())
+                        .ifPresentOrElse(start::setValue, () -> unknown.add(subject(partition)));
             } else if (firstRun && writer.stream().held() > 0) {
                 afterLastStored(partition)
                         .filter(next -> next > start.getValue())
@@ -37,7 +41,26 @@ record StartOffsets(ConnectorContext context, StreamWriter<?> writer, SavedOffse
                 saved.offset(partition.partition()).ifPresent(start::setValue);
             }
         }
+        if (!unknown.isEmpty()) {
+            requireRestart(unknown);
+            // Saved at once, because passing lost records may need a skip of its own.
+            saved.restart(writer.stream().identity(), starts);
+        }
         return starts;
+    }
+
+    private void requireRestart(Set<String> subjects) {
+        String position = "restored-" + writer.stream().identity();
+        if (!context.progress().takeSkip(position)) {
+            String more = subjects.size() > 1 ? ", like " + (subjects.size() - 1) + " more" : "";
+            throw ConnectorException.stallAt(
+                    position,
+                    Cause.POSITION_LOST,
+                    "The stream was restored or recreated, and "
+                            + subjects.iterator().next()
+                            + " does not end with a record of the topic" + more
+                            + ". After a skip, only such partitions begin at the connector's start again.");
+        }
     }
 
     /**
@@ -103,7 +126,8 @@ record StartOffsets(ConnectorContext context, StreamWriter<?> writer, SavedOffse
         return context.definition().subjectPrefix() + "." + partition.partition();
     }
 
-    private long afterRestore(TopicPartition partition, long initial) throws InterruptedException {
+    /** Empty if the stream does not show how far it has the partition. */
+    private Optional<Long> afterRestore(TopicPartition partition, long initial) throws InterruptedException {
         Optional<List<Header>> last = writer.lastHeaders(subject(partition));
         Optional<Long> next = last.flatMap(headers -> RecordMapping.nextOffset(headers, saved.topicIds(), partition));
         // An empty stream is more likely recreated than restored, and its owner may not want the topic again.
@@ -111,13 +135,6 @@ record StartOffsets(ConnectorContext context, StreamWriter<?> writer, SavedOffse
                 && writer.stream().held() > 0
                 && writer.stream().held() == writer.stream().stored();
         boolean nothingToRepeat = saved.offset(partition.partition()).orElse(initial) == initial;
-        if (next.isPresent() || neverStored || nothingToRepeat) {
-            return next.orElse(initial);
-        }
-        throw ConnectorException.stall(
-                Cause.POSITION_LOST,
-                "The stream was restored or recreated, and " + subject(partition)
-                        + " does not end with a record of the topic."
-                        + " Reset the connector, or create it again to skip the records that the stream has.");
+        return neverStored || nothingToRepeat ? next.or(() -> Optional.of(initial)) : next;
     }
 }

@@ -32,9 +32,6 @@ final class StreamQueueCopy {
     private static final String CHECKSUM = "last_checksum";
     private static final int PREFETCH = 1_000;
 
-    /** RabbitMQ's own entries take up single offsets. A larger gap may be a segment that retention deleted. */
-    private static final int MAX_USUAL_GAP = 8;
-
     private static final Duration POLL_WAIT = Duration.ofMillis(500);
     private static final Duration LAST_MESSAGE_WAIT = Duration.ofSeconds(10);
 
@@ -53,12 +50,15 @@ final class StreamQueueCopy {
     /** The number of the last message that the stream confirmed in this run, or 0. A number is an offset plus one. */
     private long lastStored;
 
+    /** Gaps below this offset are known to be RabbitMQ's own entries, which take up offsets too. */
+    private long checkedUpTo;
+
     /** Doubles with each stored batch, and returns to one after a rejection to limit resends. */
     private int window = 1;
 
     enum Result {
         STOPPED,
-        /** The offsets have a gap, and a new run has to find out whether messages are missing. */
+        /** Retention may have made a gap in the offsets, and a new run has to find out which are missing. */
         RECONNECT,
         OTHER_QUEUE_TYPE
     }
@@ -97,12 +97,15 @@ final class StreamQueueCopy {
                 // A server without streams ignores the offset.
                 return Result.OTHER_QUEUE_TYPE;
             }
+            checkedUpTo = unsettled.getFirst().offset();
             verifyStart(queue);
-            long verified = next;
             while (!context.stop().isRequested()) {
                 if (receive(queue)) {
-                    if (next != verified && unsettled.getFirst().offset() - next > MAX_USUAL_GAP) {
-                        return Result.RECONNECT;
+                    if (followsUncheckedGap(unsettled.getFirst(), next)) {
+                        if (!stillHasLastCopied()) {
+                            return Result.RECONNECT;
+                        }
+                        checkedUpTo = unsettled.getLast().offset();
                     }
                     store(queue);
                 }
@@ -112,6 +115,25 @@ final class StreamQueueCopy {
         } catch (IOException | ShutdownSignalException e) {
             throw RabbitFailures.explain(e);
         }
+    }
+
+    private boolean followsUncheckedGap(Received received, long expected) {
+        return received.offset() > Math.max(expected, checkedUpTo);
+    }
+
+    /**
+     * Retention deletes the oldest offsets first, so it has deleted none behind a message that is still there. Asks on a
+     * connection of its own, because a full buffer holds up the copy's.
+     */
+    private boolean stillHasLastCopied() throws IOException, InterruptedException {
+        Deque<Received> found = new ArrayDeque<>();
+        try (RabbitConnection connection = RabbitConnection.open(context.remote(), context.stop());
+                QueueConsumer probe = new QueueConsumer(connection, context.definition())) {
+            if (probe.startAt(1, next - 1)) {
+                probe.takeInto(found, LAST_MESSAGE_WAIT);
+            }
+        }
+        return !found.isEmpty() && found.getFirst().offset() < next;
     }
 
     /** Returns whether messages wait. The end of the connection is reported only after its last delivery is settled. */
@@ -208,7 +230,7 @@ final class StreamQueueCopy {
         long previous = lastStored;
         long expected = unsettled.getFirst().offset();
         for (Received received : unsettled.stream().limit(window).toList()) {
-            if (received.offset() - expected > MAX_USUAL_GAP
+            if (followsUncheckedGap(received, expected)
                     || writer.isLoop(received.message())
                     || !writer.hasRoom(received.message())) {
                 break;

@@ -86,6 +86,21 @@ class StartOffsetsTest {
     }
 
     @Test
+    void aSkipAfterARestoreKeepsTheIdentityByWhichEchoesAreKnown() throws Exception {
+        StartOffsets offsets = offsets(5, 4, null, Map.of("stream", "former", "0", "50"));
+        Map<TopicPartition, Long> initial = Map.of(PARTITION, 10L);
+        ConnectorException stall = catchThrowableOfType(ConnectorException.class, () -> offsets.choose(initial));
+        assertThat(stall.position()).isNotEmpty();
+        nats.progress.updatePositions(Map.of(Positions.SKIP, stall.position()));
+
+        assertThat(offsets.choose(initial)).isEqualTo(initial);
+
+        StartOffsets nextRun = offsets(5, 4, null, nats.progress.positions());
+        assertThat(nextRun.choose(Map.of(PARTITION, 0L))).isEqualTo(initial);
+        assertThat(nextRun.saved().formerStream()).contains("former");
+    }
+
+    @Test
     void deletedRecordsNeedASkipUnlessTheStreamHasThem() throws Exception {
         StartOffsets offsets = offsets(5, 5, 41L, Map.of());
         assertThat(pass(offsets, 50, 50)).isEqualTo(50);

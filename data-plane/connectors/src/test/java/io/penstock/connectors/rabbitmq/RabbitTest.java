@@ -216,6 +216,27 @@ class RabbitTest extends RabbitFixture {
     }
 
     @Test
+    void aStreamQueueReportsEvenAFewOffsetsThatRetentionDeletedDuringTheCopy() throws Exception {
+        redeclareQueue(Map.of(
+                "x-queue-type", "stream", "x-max-length-bytes", 300_000, "x-stream-max-segment-size-bytes", 50_000));
+        enqueue(new int[1_100]);
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        stream.progress.afterCopy = released::join;
+        runIn();
+        try {
+            await(() -> stream.progress.copied.get() > 0);
+            for (int i = 0; i < 10; i++) {
+                enqueue(60_000);
+            }
+            await(() -> oldestOffset() > 1_102);
+            assertThat(oldestOffset()).isLessThan(1_108);
+        } finally {
+            released.complete(null);
+        }
+        assertThat(stream.awaitFailure(Cause.POSITION_LOST)).hasMessageContaining("deleted the offsets");
+    }
+
+    @Test
     void aSkippedMessageGoesToTheQueuesDeadLetterExchange() throws Exception {
         String kept = sendToAnotherExchange(null);
         redeclareQueue(Map.of("x-dead-letter-exchange", exchange));
