@@ -58,7 +58,7 @@ class BindingsTest extends TenantWithBroker {
         assertHas(tried.at("/violations/0"), "seq:'4',rejected:false");
         configure("S", "subject_transform:{src:'t.>',dest:'s.>'}");
         assertHas(
-                put(BINDINGS + "?dry_run=true", BOUND.replace("s.created", "t.created"))
+                put(BINDINGS + "?dry_run=true", BOUND.replace("*.created", "t.created"))
                         .body(),
                 "checked:1,warnings:[]");
 
