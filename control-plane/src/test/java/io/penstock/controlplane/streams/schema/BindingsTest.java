@@ -56,7 +56,7 @@ class BindingsTest extends TenantWithBroker {
                 .body();
         assertHas(tried, "examined:100,checked:1");
         assertHas(tried.at("/violations/0"), "seq:'4',rejected:false");
-        configure("S", "subject_transform:{src:'t.>',dest:'s.>'}");
+        configure("S", "subjects:['s.>','t.>'],subject_transform:{src:'t.>',dest:'s.>'}");
         assertHas(
                 put(BINDINGS + "?dry_run=true", BOUND.replace("*.created", "t.created"))
                         .body(),

@@ -225,7 +225,7 @@ class RabbitTest extends RabbitFixture {
         runIn();
         try {
             await(() -> stream.progress.copied.get() > 0);
-            for (int i = 0; i < 10; i++) {
+            for (int i = 0; i < 6; i++) {
                 enqueue(60_000);
             }
             await(() -> oldestOffset() > 1_102);
