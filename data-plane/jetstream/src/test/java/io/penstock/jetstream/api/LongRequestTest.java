@@ -50,7 +50,13 @@ class LongRequestTest {
     }
 
     private List<Message> direct(String body) {
+        return directWhile(body, 1, () -> {});
+    }
+
+    private List<Message> directWhile(String body, int times, Runnable action) {
+        // Making an inbox runs the loop's tasks.
         Inbox inbox = node.inbox();
+        betweenTasks(times, action);
         node.send("$JS.API.DIRECT.GET.S", inbox.subject, body);
         node.loop.runAll();
         return inbox.messages;
@@ -172,8 +178,8 @@ class LongRequestTest {
     @Test
     void multiLastSeesAKeyThatIsReplacedBetweenItsSteps() {
         fill("\"max_msgs_per_subject\":1,\"storage\":\"memory\"");
-        betweenTasks(60, () -> node.send("s.0.10", null, "new"));
-        List<Message> got = direct("{\"multi_last\":[\"s.*.10\",\"s.*.9999\"]}");
+        List<Message> got =
+                directWhile("{\"multi_last\":[\"s.*.10\",\"s.*.9999\"]}", 60, () -> node.send("s.0.10", null, "new"));
         assertThat(got).extracting(Message::payload).containsExactly("x", "new", "");
         assertThat(direct("{\"multi_last\":[\"s.>\"]}").getFirst().status()).startsWith("413");
     }
@@ -186,25 +192,22 @@ class LongRequestTest {
                 "\"subjects\":[\"s.>\"],\"allow_direct\":true,\"max_msgs_per_subject\":1,\"storage\":\"" + storage
                         + "\"");
         String value = "x".repeat(200_000);
-        int[] written = {0};
-        Runnable write = () -> node.send("s." + (39 - written[0]++ % 40), null, value);
-        for (int i = 0; i < 40; i++) {
-            write.run();
+        for (int i = 0; i < 200; i++) {
+            node.send("s." + i, null, value);
+            node.loop.runAll();
         }
-        node.loop.runAll();
         long before = node.hosts.accounts().get("A").memory().bytes();
-        // The first write replaces the message that is sent last.
-        written[0] = 39;
-        betweenTasks(3, () -> betweenTasks(20, write));
-
-        List<Message> got = direct("{\"multi_last\":[\"s.*\"]}");
+        // The writes begin with the messages that are sent last.
+        int[] key = {200};
+        List<Message> got =
+                directWhile("{\"multi_last\":[\"s.*\"]}", 200, () -> node.send("s." + --key[0], null, value));
 
         long upTo = Long.parseLong(got.getLast().header("Nats-UpTo-Sequence"));
         assertThat(got.subList(0, got.size() - 1))
                 .allMatch(message -> Long.parseLong(message.header("Nats-Sequence")) <= upTo)
                 .extracting(message -> message.header("Nats-Subject"))
                 .doesNotHaveDuplicates()
-                .hasSize(40);
+                .hasSize(200);
         assertThat(node.hosts.accounts().get("A").memory().bytes()).isLessThan(before + value.length());
     }
 
