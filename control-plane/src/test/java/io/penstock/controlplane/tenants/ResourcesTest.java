@@ -240,6 +240,21 @@ class ResourcesTest extends ApiTest {
     }
 
     @Test
+    void aQueueWhoseOnlyJobsAreRedrivenOnesStaysRestorable() {
+        Tenant tenant = Tenant.signedUp(base, "redriven");
+        String stream = tenant.accountPath() + "/streams/S";
+        tenant.api().post(tenant.accountPath() + "/streams", Map.of("name", "S", "subjects", List.of("s")));
+        broker.publish(tenant.account(), "s", "job");
+        tenant.api().post(stream + "/consumers", Map.of("name", "worker"));
+        broker.report(tenant.account(), "S", "state:{messages:0}");
+        assertThat(tenant.api().get(stream).text("state.messages")).isEqualTo("0");
+
+        tenant.api().delete(stream, "If-Match", "*");
+
+        assertThat(tenant.api().get(stream).code()).isEqualTo("deleted_recoverable");
+    }
+
+    @Test
     void emptyStreamIsDeletedForGoodAndADeletedOneCanBeReplaced() {
         Tenant tenant = Tenant.signedUp(base, "final");
         String streams = tenant.accountPath() + "/streams";

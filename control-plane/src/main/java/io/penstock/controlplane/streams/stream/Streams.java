@@ -285,13 +285,21 @@ public class Streams {
             throw ProblemException.of(
                     ErrorCode.DELETION_PROTECTED, "It is protected from deletion. Turn off deletion protection first.");
         }
-        boolean empty = current.info().messages() == 0;
+        boolean empty = current.info().messages() == 0 && (permanent || !consumersHoldJobs(current));
         if (!permanent && !empty && !current.info().namesakes().isEmpty()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT,
                     "A deleted stream keeps its name, so the conflict would stay. Copy what you need, then delete it with permanent=true.");
         }
         return permanent || empty ? null : trash.purgeAt();
+    }
+
+    /** Redriven jobs lie in their consumer, so a stream without messages can have some. */
+    private boolean consumersHoldJobs(Found empty) {
+        StreamInfo info = empty.info();
+        return info.consumerCount() > 0
+                && jetStream.of(info).consumers(empty.account(), empty.name()).stream()
+                        .anyMatch(consumer -> consumer.unprocessed() > 0);
     }
 
     /** For a while only, unless there is nothing in it or `permanent` says so. */
