@@ -68,6 +68,16 @@ class LinkPaceTest {
     }
 
     @Test
+    void aNewRequestRepeatsTheProbesThatFoundNoSubscription() {
+        pull("a", 1, "4").close();
+
+        Inbox next = pull("a", 1, "1");
+        answerLastProbe(next);
+
+        assertThat(deliveries(next)).hasSize(1);
+    }
+
+    @Test
     void repeatsAProbeThatGetsNoAnswer() {
         Inbox slow = pull("a", 1, "10");
         slow.messages.clear();

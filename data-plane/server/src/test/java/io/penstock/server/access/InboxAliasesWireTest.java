@@ -31,6 +31,9 @@ class InboxAliasesWireTest {
     private static final String API = "$JS.hub.API.";
     private static final List<String> INBOXES = List.of(PresetMarks.SHARED_INBOX, PresetMarks.OWN_INBOXES);
 
+    /** They fill a connection's window twice. */
+    private static final int BIG_MESSAGES = 36;
+
     private TestingLinkedTenant tenant;
     private TestingClient backend;
     private int inboxes;
@@ -50,7 +53,14 @@ class InboxAliasesWireTest {
                 List.of("forward", "_INBOX.shop", "_INBOX.>", PresetMarks.OWN_INBOXES));
         tenant.addUser("counter", List.of("_INBOX.*", "_INBOX.*.*"), List.of("counter"));
         tenant.addUser("namer", List.of("_INBOX.app.>"), List.of("namer"));
-        tenant.addUser("puller", List.of("echo", "$JS.region-east.API.CONSUMER.MSG.NEXT.S.*"), INBOXES);
+        tenant.addUser(
+                "puller",
+                List.of(
+                        "echo",
+                        "$JS.region-east.API.CONSUMER.MSG.NEXT.S.*",
+                        "$JS.region-east.API.CONSUMER.MSG.NEXT.BIG.*",
+                        "$JS.API.CONSUMER.MSG.NEXT.BIG.*"),
+                INBOXES);
         tenant.addUser(
                 "relay",
                 List.of("echo", "_INBOX.>"),
@@ -70,6 +80,10 @@ class InboxAliasesWireTest {
         }
         backend.stream("S", "'subjects':['s'],'placement':{'tags':['e0']}");
         backend.publish("s", 1, 1);
+        backend.stream("BIG", "'subjects':['big'],'placement':{'tags':['e0']}");
+        for (int i = 0; i < BIG_MESSAGES; i++) {
+            service.jetStream().publish("big", new byte[256 << 10]);
+        }
     }
 
     @AfterAll
@@ -174,6 +188,25 @@ class InboxAliasesWireTest {
         assertThat(reader.subscribe(inbox).nextMessage(PATIENCE).getSubject()).isEqualTo("s");
         other.close();
         reader.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"e0,$JS", "e1,$JS", "w,$JS", "w,$JS.region-east", "edge-puller,$JS.region-east"})
+    void aLargePullEndsAndShowsNoProbe(String node, String prefix) throws Exception {
+        String inbox = nextInbox();
+        String name = "c" + inboxes;
+        backend.consumer("BIG", name, "'ack_wait':600000000000");
+        Connection puller = user(node, "puller");
+        Subscription own = puller.subscribe(inbox);
+        assertThat(echo(puller, own, inbox, "ready")).isEqualTo("ready");
+
+        puller.publish(prefix + ".API.CONSUMER.MSG.NEXT.BIG." + name, inbox, TestingSites.bytes("" + BIG_MESSAGES));
+
+        for (int sequence = 1; sequence <= BIG_MESSAGES; sequence++) {
+            assertThat(own.nextMessage(PATIENCE).getReplyTo())
+                    .startsWith("$JS.ACK.BIG." + name + ".1." + sequence + ".");
+        }
+        puller.close();
     }
 
     @Test

@@ -74,10 +74,10 @@ public final class LinkWindows {
         return window.sent - window.probed < size / PROBES_IN_A_WINDOW ? 0 : probe(window);
     }
 
-    /** Returns the mark with which the probe of a full window is to be repeated, or 0. */
-    public long overdue(long key) {
+    /** Returns the mark with which the probe of a full window is to be repeated, or 0 if that is not due. */
+    public long repeatProbe(long key, boolean atOnce) {
         Window window = windows.get(key);
-        return loop.steady() - window.probedAt < RETRY_NANOS ? 0 : probe(window);
+        return atOnce || loop.steady() - window.probedAt >= RETRY_NANOS ? probe(window) : 0;
     }
 
     private long probe(Window window) {

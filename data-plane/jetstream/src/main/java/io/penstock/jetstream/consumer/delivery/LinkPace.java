@@ -18,7 +18,8 @@ record LinkPace(ConsumerContext context, Outlet outlet, Runnable wake) {
         if (link == null || !context.shared().links().isFull(waiter.linkKey(), link.window(), wake)) {
             return false;
         }
-        probe(waiter, context.shared().links().overdue(waiter.linkKey()));
+        // The probe behind an earlier request's last message finds no subscription if that has ended with the message.
+        probe(waiter, context.shared().links().repeatProbe(waiter.linkKey(), !waiter.wasProbed()));
         return true;
     }
 
@@ -31,6 +32,7 @@ record LinkPace(ConsumerContext context, Outlet outlet, Runnable wake) {
 
     private void probe(PullWaiter waiter, long mark) {
         if (mark > 0) {
+            waiter.probed();
             String answer = WorkerLink.ANSWER_PREFIX + waiter.names() + TOKEN
                     + Long.toHexString(waiter.link().id()) + "-" + mark;
             outlet.status(Authority.REPLY, waiter.reply(), answer, WorkerLink.probe());

@@ -4,6 +4,7 @@ import io.penstock.broker.Management;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.PullBody;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.LinkWindows;
@@ -105,10 +106,13 @@ final class PullQueue {
         lastActive = now;
         // A negative duration has run out already.
         long expires = request.expires() == 0 ? 0 : Math.max(1, now + Math.min(request.expires(), GoTime.LONGEST_WAIT));
-        long linkKey = puller.link() == null
+        // A node of 0.6.0 shows probes to its subscribers, and keeps the link of a pull from an edge site.
+        Puller sender =
+                context.group().supports(ClusterFeature.SAFE_DEFAULTS) ? puller : new Puller(puller.recipient(), null);
+        long linkKey = sender.link() == null
                 ? 0
-                : LinkWindows.key(account, puller.link().id());
-        PullWaiter waiter = new PullWaiter(names, reply, puller, linkKey, request, priority(request), expires, now);
+                : LinkWindows.key(account, sender.link().id());
+        PullWaiter waiter = new PullWaiter(names, reply, sender, linkKey, request, priority(request), expires, now);
         waiting.add(waiter);
         anyImpatient |= waiter.noWait();
         longestReply = Math.max(

@@ -26,6 +26,7 @@ final class PullWaiter {
     private long bytesLeft;
     private int delivered;
     private long nextHeartbeat;
+    private boolean probed;
 
     /**
      * A request.
@@ -76,6 +77,15 @@ final class PullWaiter {
     /** The key of its link's window. */
     long linkKey() {
         return linkKey;
+    }
+
+    /** Whether a probe has gone to its reply subject. */
+    boolean wasProbed() {
+        return probed;
+    }
+
+    void probed() {
+        probed = true;
     }
 
     /** The stream and the consumer as the request named them, as tokens of a subject. */
