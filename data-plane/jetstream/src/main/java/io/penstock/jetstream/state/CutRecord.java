@@ -182,6 +182,7 @@ public final class CutRecord {
         notePosition(stream);
         stream.retention().abandon();
         stream.features().unclaimed().clear();
+        stream.features().finishedJobs().clear();
         stream.messages().expiry().unread(0, 0);
     }
 
@@ -410,6 +411,7 @@ public final class CutRecord {
     private static void wake(StreamMachine stream, StandbyState standby) {
         FeatureState features = stream.features();
         features.positions().clear();
+        features.finishedJobs().clear();
         for (StateKind kind : Cut.DORMANT) {
             // A cut of the first record types has these kinds too, but replicas of that time ignored them.
             boolean known = switch (kind) {

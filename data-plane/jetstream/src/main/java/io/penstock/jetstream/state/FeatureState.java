@@ -6,6 +6,7 @@ import io.penstock.jetstream.state.cut.Deletions;
 import io.penstock.jetstream.state.cut.Epochs;
 import io.penstock.jetstream.state.cut.Receivers;
 import io.penstock.jetstream.state.cut.StandbyState;
+import io.penstock.jetstream.state.feature.FinishedJobs;
 import io.penstock.jetstream.state.feature.MessageHolder;
 import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.feature.StateKind;
@@ -38,6 +39,7 @@ public final class FeatureState {
     private final Epochs epochs = new Epochs();
     private final RecentPublishes recent = new RecentPublishes();
     private final Outbox outbox = new Outbox();
+    private final FinishedJobs finishedJobs = new FinishedJobs();
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
 
@@ -54,6 +56,7 @@ public final class FeatureState {
     /** Makes no call through the interface, because the sizes are read for every batch of publishes. */
     public boolean has(StateKind kind) {
         return switch (kind) {
+            case FINISHED_JOBS -> finishedJobs.exists();
             case OUTBOX -> outbox.exists();
             case RECENT_PUBLISHES -> !recent.isEmpty();
             case IMPORT_PARTS -> parts.length() > 0;
@@ -73,6 +76,7 @@ public final class FeatureState {
 
     public OptionalState of(StateKind kind) {
         return switch (kind) {
+            case FINISHED_JOBS -> finishedJobs;
             case OUTBOX -> outbox;
             case RECENT_PUBLISHES -> recent;
             case IMPORT_PARTS -> parts;
@@ -99,8 +103,15 @@ public final class FeatureState {
             case SCHEMAS -> schemas.set(0, new byte[0]);
             case POSITIONS -> positions.clear();
             case PRODUCERS -> producers.clear();
-            case OUTBOX, EPOCHS, RECENT_PUBLISHES, IMPORT_PARTS, MQTT_SESSIONS, STANDBY, ARCHIVE, SCHEDULES ->
-                throw new IllegalArgumentException(kind + " is never dormant");
+            case FINISHED_JOBS,
+                    OUTBOX,
+                    EPOCHS,
+                    RECENT_PUBLISHES,
+                    IMPORT_PARTS,
+                    MQTT_SESSIONS,
+                    STANDBY,
+                    ARCHIVE,
+                    SCHEDULES -> throw new IllegalArgumentException(kind + " is never dormant");
         }
     }
 
@@ -154,7 +165,17 @@ public final class FeatureState {
         return unclaimed;
     }
 
-    void forgetUnclaimedIfGone() {
+    public FinishedJobs finishedJobs() {
+        return finishedJobs;
+    }
+
+    /** Drops what is known of messages below the stream's first one. */
+    void forgetGone() {
+        if (finishedJobs.exists() && store.bytes() == 0) {
+            finishedJobs.clear();
+        } else if (finishedJobs.exists()) {
+            finishedJobs.removeBelow(store.state().firstSequence());
+        }
         if (unclaimed.exists() && store.state().firstSequence() > unclaimed.lastSequence()) {
             unclaimed.clear();
         }

@@ -83,6 +83,7 @@ final class Retention {
         boolean keepsAll = StreamRole.of(before).isStandby() && next.retention() == RetentionPolicy.INTEREST;
         if (next.retention() != before.retention() && !keepsAll) {
             features.unclaimed().clear();
+            features.finishedJobs().clear();
             sweepFrom = 1;
         }
         start();
@@ -192,6 +193,7 @@ final class Retention {
                 // A promoted stream may also have consumers from its time as a mirror.
                 if (consumers.anyFlowControlled()
                         || StreamRole.of(stream.config()).isPromoted()) {
+                    noteFinished(consumer, sequence);
                     removeUnlessNeeded(sequence);
                 } else {
                     stream.remove(sequence, null, false);
@@ -201,14 +203,25 @@ final class Retention {
         }
     }
 
+    private void noteFinished(ConsumerState consumer, long sequence) {
+        // Reading a job on the mirror does not do it.
+        boolean ran = ConsumerRules.runsJobs(consumer)
+                && (consumer.origin() != null || !StreamRole.of(stream.config()).isPromoted());
+        if (ran && stream.safeRules() && store.nextSequence(SubjectFilter.ALL, sequence, sequence) != 0) {
+            features.finishedJobs().add(sequence);
+        }
+    }
+
     private void removeUnlessNeeded(long sequence) {
         if (features.holder() != null || stream.keeps(sequence)) {
             // The holder alone decides what its stream keeps, and a schedule waits for no consumer.
             return;
         }
         searches.finishFor(sequence);
-        Predicate<ConsumerState> needs =
-                consumer -> (consumer.needs(sequence) || looksBackFor(consumer, sequence)) && retains(consumer);
+        boolean finished = features.finishedJobs().contains(sequence);
+        Predicate<ConsumerState> needs = consumer -> (consumer.needs(sequence) || looksBackFor(consumer, sequence))
+                && retains(consumer)
+                && !(finished && ConsumerRules.runsJobs(consumer));
         if (consumers.byFilter().anyUnfiltered(needs)) {
             return;
         }
@@ -240,6 +253,9 @@ final class Retention {
 
     /** Whether a consumer has come past a message. A work queue keeps the others for consumers to come. */
     private boolean wasReached(long sequence) {
+        if (features.finishedJobs().contains(sequence)) {
+            return true;
+        }
         String subject = store.subjectOf(sequence);
         return subject != null && consumers.byFilter().anyMatching(subject, consumer -> hasPassed(consumer, sequence));
     }
@@ -260,9 +276,12 @@ final class Retention {
         RetentionPolicy policy = stream.config().retention();
         if (policy == RetentionPolicy.LIMITS
                 || features.holder() != null
-                || (policy == RetentionPolicy.WORKQUEUE && consumers.size() == 0)) {
+                || (policy == RetentionPolicy.WORKQUEUE
+                        && consumers.size() == 0
+                        && !features.finishedJobs().exists())) {
             sweepFrom = 0;
-        } else if (consumers.size() == 0
+        } else if (policy == RetentionPolicy.INTEREST
+                && consumers.size() == 0
                 && !features.unclaimed().exists()
                 && (!stream.keepsSchedules() || features.schedules().isEmpty())) {
             sweepFrom = 0;

@@ -228,8 +228,10 @@ final class StreamMessages {
         removals.removed(cause, sequence);
         expiry.removed(sequence);
         features.schedules().gone(sequence);
-        features.forgetUnclaimedIfGone();
         events.removed(sequence, known);
+        // The listener asks whether it was a finished job.
+        features.finishedJobs().remove(sequence);
+        features.forgetGone();
         return true;
     }
 
@@ -253,7 +255,7 @@ final class StreamMessages {
         searches.beforePurge(filter);
         long[] scheduled = scheduledOn(filter);
         long purged = store.purge(filter, belowSequence, keep);
-        features.forgetUnclaimedIfGone();
+        features.forgetGone();
         dropSchedules(scheduled, 0, belowSequence == 0 ? Long.MAX_VALUE : belowSequence - 1);
         long last = store.state().lastSequence();
         if (purged > 0 && (!removals.isEmpty() || features.deletions().exists())) {
@@ -290,7 +292,7 @@ final class StreamMessages {
         searches.finishAll();
         features.schedules().clear();
         if (store.purge(SubjectFilter.ALL, 0, 0) > 0) {
-            features.forgetUnclaimedIfGone();
+            features.forgetGone();
             removals.removed(Removal.Cause.DELETED, 1, store.state().lastSequence(), SubjectFilter.ALL);
             events.purged();
         }
@@ -309,7 +311,7 @@ final class StreamMessages {
         searches.beforePurge(filter);
         long[] scheduled = scheduledOn(filter);
         long purged = store.purgeRange(filter, from, to);
-        features.forgetUnclaimedIfGone();
+        features.forgetGone();
         dropSchedules(scheduled, from, to);
         if (purged > 0) {
             notePurge(filter, from, to);

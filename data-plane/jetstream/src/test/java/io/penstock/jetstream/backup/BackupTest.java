@@ -193,6 +193,28 @@ class BackupTest {
     }
 
     @Test
+    void aLateAckCountsAfterARestoreOnlyForTheSameMessage() throws InterruptedException {
+        String pull = "$JS.API.CONSUMER.MSG.NEXT.S.c";
+        createConsumer("c", ",'opt_start_seq':3,'deliver_policy':'by_start_sequence'");
+        String kept = next(server.send(pull, "")).reply();
+        ask(kept, "+WPI".getBytes(UTF_8));
+        byte[] backup = snapshot("");
+        publish(1);
+        String lost = next(server.send(pull, "")).reply();
+        api("STREAM.DELETE.S", "");
+        assertThat(error(restore(backup))).isZero();
+        publish(2);
+        next(server.send(pull, ""));
+
+        server.client.publish(lost, null, Headers.NONE, Headers.NONE);
+        ask(kept, Headers.NONE);
+
+        JsonNode info = api("CONSUMER.INFO.S.c", "");
+        assertThat(info.at("/ack_floor/stream_seq").asInt()).isEqualTo(3);
+        assertThat(info.path("num_ack_pending").asInt()).isOne();
+    }
+
+    @Test
     void aRestoredConsumerStillWaitsForItsStartSequence() throws InterruptedException {
         createConsumer("later", ",'deliver_policy':'by_start_sequence','opt_start_seq':6");
         assertThat(error(restore(backUp("")))).isZero();

@@ -17,7 +17,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Subjects pass between two consumers of a work queue. No job is with two workers, and each is done once in the end. */
+/** Subjects pass between two consumers of a work queue, which may have a mirror that copies nothing.
+ * No job is with two workers, and each is done once in the end. */
 @Tag("generated")
 class TakeoverSimulationTest {
     private static final int SUBJECTS = 4;
@@ -37,15 +38,22 @@ class TakeoverSimulationTest {
         private final Set<String> done = new HashSet<>();
         private final Random random;
         private final String settings;
+        private final boolean copied;
         private int published;
 
         Run(int seed) {
             random = new Random(seed);
+            copied = seed % 4 < 2;
             settings = "'ack_wait':" + 3600 * SECOND + (seed % 2 == 0 ? "" : ",'metadata':{'penstock.key_token':'2'}");
         }
 
         void play() {
             node.create("Q", "'subjects':['j.*'],'retention':'workqueue'");
+            if (copied) {
+                String copy = "'sourcing':true,'ack_policy':'flow_control','deliver_subject':'nobody'";
+                assertThat(node.createConsumer("Q", "copy", Stored.json(copy)).has("error"))
+                        .isFalse();
+            }
             declare(0);
             declare(1);
             for (int step = 0; step < 300; step++) {
@@ -54,7 +62,7 @@ class TakeoverSimulationTest {
                     case 3, 4 -> take(random.nextInt(2));
                     case 5, 6, 7 -> answer(random.nextInt(3) > 0);
                     case 8 -> move(random.nextInt(SUBJECTS), random.nextInt(3));
-                    default -> restartIfIdle();
+                    default -> restart();
                 }
             }
             IntStream.range(0, SUBJECTS).forEach(subject -> move(subject, random.nextInt(2)));
@@ -63,6 +71,10 @@ class TakeoverSimulationTest {
                 answer(true);
             }
             assertThat(done).hasSize(published);
+            List.of(0, 1).forEach(this::take);
+            workers.forEach(worker ->
+                    assertThat(worker.info().path("num_pending").asInt()).isZero());
+            node.api("CONSUMER.DELETE.Q.copy", "");
             assertThat(node.payloads("Q")).isEmpty();
         }
 
@@ -99,11 +111,14 @@ class TakeoverSimulationTest {
             }
         }
 
-        /** A restart may repeat a job that is under way. */
-        private void restartIfIdle() {
+        private void restart() {
             if (random.nextBoolean()) {
                 node.checkpoint();
-            } else if (running.isEmpty()) {
+            } else if (running.isEmpty() && random.nextBoolean()) {
+                int consumer = random.nextInt(2);
+                workers.get(consumer).api("DELETE", "");
+                declare(consumer);
+            } else {
                 node.crash();
             }
         }

@@ -103,6 +103,100 @@ class WorkQueueFiltersTest {
     }
 
     @Test
+    void aJobStaysWithItsWorkerAcrossARestartDuringTheTakeover() {
+        filter(first, "ab");
+        publish("b1", "b2");
+        Message taken = first.next();
+        filter(first, "a");
+        filter(second, "b");
+
+        node.crash();
+
+        assertThat(second.fetch(9)).isEmpty();
+        first.answer("+ACK", taken);
+        assertThat(second.answerAll("+ACK")).containsExactly("b2");
+    }
+
+    /** The consumer of a mirror that is not connected. */
+    private void addLaggingCopy() {
+        String copy = "'sourcing':true,'ack_policy':'flow_control','deliver_subject':'copy'";
+        assertThat(node.createConsumer("Q", "copy", Stored.json(copy)).has("error"))
+                .isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewConsumerPassesOverFinishedJobsThatAMirrorHasYetToCopy(boolean restart) {
+        addLaggingCopy();
+        filter(first, "");
+        publish("a1", "a2", "a3", "a4");
+        List<Message> taken = first.fetch(3);
+        first.answer("+ACK", taken.getFirst(), taken.getLast());
+        first.api("DELETE", "");
+        if (restart) {
+            node.checkpoint();
+            node.crash();
+        }
+
+        assertThat(filter(first, "").path("num_pending").asInt()).isEqualTo(2);
+
+        assertThat(payloads(first.fetch(1))).containsExactly("a2");
+        assertThat(first.info().path("num_pending").asInt()).isOne();
+        assertThat(first.answerAll("+ACK")).containsExactly("a4");
+        assertThat(node.payloads("Q")).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aTakeoverRepeatsNoJobThatAMirrorHasYetToCopy(boolean byNewConsumer) {
+        addLaggingCopy();
+        filter(first, "ab");
+        publish("b1", "b2", "b3", "c1");
+        if (!byNewConsumer) {
+            filter(second, "c");
+            second.answerAll("+ACK");
+        }
+        List<Message> taken = first.fetch(2);
+        first.answer("+ACK", taken.getFirst());
+        filter(first, "a");
+        filter(second, byNewConsumer ? "b" : "bc");
+        assertThat(second.fetch(9)).isEmpty();
+
+        first.answer("+ACK", taken.getLast());
+
+        assertThat(second.answerAll("+ACK")).containsExactly("b3");
+        assertThat(second.info().path("num_pending").asInt()).isZero();
+    }
+
+    @Test
+    void finishedJobsGoWithTheMirrorAlsoIfTheirConsumerIsGone() {
+        addLaggingCopy();
+        filter(first, "a");
+        publish("b1", "a1", "a2");
+        first.answer("+ACK", first.next());
+        first.api("DELETE", "");
+
+        node.api("CONSUMER.DELETE.Q.copy", "");
+
+        assertThat(node.payloads("Q")).containsExactly("b1", "a2");
+        assertThat(node.stream("Q").machine().features().finishedJobs().exists())
+                .isFalse();
+    }
+
+    @Test
+    void aPurgeForgetsFinishedJobs() {
+        addLaggingCopy();
+        filter(first, "");
+        publish(IntStream.range(0, 200).mapToObj(i -> "a" + i).toArray(String[]::new));
+        first.answerAll("+ACK");
+
+        node.api("STREAM.PURGE.Q", "");
+
+        assertThat(node.stream("Q").machine().features().finishedJobs().exists())
+                .isFalse();
+    }
+
+    @Test
     void aWaitingScheduleIsNoOlderJob() {
         node.update("Q", QUEUE + ",'allow_msg_schedules':true");
         filter(first, "a");

@@ -60,6 +60,11 @@ public final class TestingStates {
 
     private static Consumer<StreamMachine> sample(StateKind kind, String subject) {
         return switch (kind) {
+            case FINISHED_JOBS ->
+                stream -> {
+                    stream.features().finishedJobs().add(1);
+                    stream.messages().touched();
+                };
             case OUTBOX ->
                 stream -> {
                     Outbox outbox = stream.features().outbox();

@@ -474,6 +474,12 @@ public final class AckProcessor {
         finished(entry.streamSequence());
     }
 
+    /** Ends the wait for a job that the subject's former consumer has finished. */
+    public void finishedElsewhere(PendingSet.Entry entry) {
+        progress.ack(entry.streamSequence());
+        finished(entry.streamSequence());
+    }
+
     /** The waiting message to hand out next; null when none may go or the allowance is used up. */
     public PendingSet.Entry nextWaiting(KeyOrder keys, Allowance allowance) {
         for (long sequence = keys.nextReady(); sequence != 0 && allowance.remains(); sequence = keys.nextReady()) {

@@ -8,7 +8,7 @@ import java.util.function.LongPredicate;
 
 /**
  * The consumers of one work queue whose filters changed while they had jobs out. The consumer that has taken a subject over
- * waits for such a job until its worker is done with it. The next leader does not know of them. Owned by the loop.
+ * waits for such a job until its worker is done with it. Owned by the loop.
  */
 public final class Handovers {
     /** @param upTo the consumer's position at the change */

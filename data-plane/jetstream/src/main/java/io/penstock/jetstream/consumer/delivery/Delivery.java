@@ -84,6 +84,7 @@ public final class Delivery {
     }
 
     public void start() {
+        moved.start();
         restartLookBack();
         if (config().replayPolicy() == ReplayPolicy.ORIGINAL) {
             pace.begin(context.store().state().lastSequence());
@@ -179,6 +180,7 @@ public final class Delivery {
 
     /** Hands out what it can, as far as the allowance goes. */
     public void pump(Allowance allowance) {
+        moved.check(allowance);
         boolean more = lookBack != null;
         while (more && hasRoomForEarlierJobs()) {
             more = lookBack.take(allowance);
@@ -238,6 +240,9 @@ public final class Delivery {
         if (sequence == 0) {
             return allowance.remains() && atEnd();
         }
+        if (undelivered.isFinished(live(), sequence)) {
+            return count(allowance) && passFinished(sequence, again, allowance);
+        }
         if (moved.isWithFormer(sequence)) {
             wakeIn(HANDOVER_RETRY_NANOS);
             return atEnd();
@@ -260,6 +265,18 @@ public final class Delivery {
             return atEnd();
         }
         return send(message, again, allowance);
+    }
+
+    /** Passes over a job that another consumer has run; answers true. */
+    private boolean passFinished(long sequence, PendingSet.Entry again, Allowance allowance) {
+        allowance.spend(1);
+        if (again == null) {
+            progress.skipTo(sequence);
+            undelivered.passedFinished(live(), sequence);
+        } else {
+            acks.finishedElsewhere(again);
+        }
+        return true;
     }
 
     /** Passes over a message whose key is taken; answers whether to go on. */

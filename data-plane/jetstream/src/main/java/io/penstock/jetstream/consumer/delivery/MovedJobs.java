@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.jetstream.consumer.ack.AckProcessor;
+import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
@@ -9,8 +10,48 @@ import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 
 /** Keeps a job with one consumer of a work queue while its subject passes to another. Owned by the loop. */
-record MovedJobs(ConsumerContext context, ProgressWriter progress, AckProcessor acks) {
+final class MovedJobs {
+    private final ConsumerContext context;
+    private final ProgressWriter progress;
+    private final AckProcessor acks;
+
+    /** The inherited jobs from this sequence on have yet to be checked against the filter; 0 when none have. */
+    private long uncheckedFrom;
+
+    MovedJobs(ConsumerContext context, ProgressWriter progress, AckProcessor acks) {
+        this.context = context;
+        this.progress = progress;
+        this.acks = acks;
+    }
+
+    /** The filters may have changed under an earlier leader. That is assumed until {@link #check} rules it out. */
+    void start() {
+        ConsumerState live = progress.live();
+        if (!live.pending().isEmpty() && !live.filter().isAll() && isWorker()) {
+            filterChanged();
+            uncheckedFrom = 1;
+        }
+    }
+
+    /** Looks for a pending job that the filter does not match, as far as the allowance goes. */
+    void check(Allowance allowance) {
+        ConsumerState live = progress.live();
+        while (uncheckedFrom > 0 && allowance.remains()) {
+            PendingSet.Entry entry = live.pending().from(uncheckedFrom);
+            long sequence = entry == null ? Long.MAX_VALUE : entry.streamSequence();
+            if (sequence > live.deliveredStream()) {
+                context.handovers().remove(progress);
+                uncheckedFrom = 0;
+            } else {
+                boolean matches = context.store().nextSequence(live.filter(), sequence, sequence) != 0;
+                uncheckedFrom = matches ? sequence + 1 : 0;
+            }
+            allowance.spend(1);
+        }
+    }
+
     void filterChanged() {
+        uncheckedFrom = 0;
         if (isWorker()) {
             context.handovers().add(progress, this::isAtWork);
         }

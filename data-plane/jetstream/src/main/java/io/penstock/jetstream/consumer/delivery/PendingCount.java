@@ -8,7 +8,7 @@ import io.penstock.storage.MessageView;
 import io.penstock.storage.StreamStore;
 
 /**
- * How many messages match a consumer and are not delivered yet, without its {@link HiddenSchedules}.
+ * How many messages match a consumer and are not delivered yet, without its {@link HiddenSchedules} and {@link FinishedAhead}.
  * Counted in slices when somebody asks, and kept up to date
  * until something happens after which it has to be counted again. Nothing is delivered while a count is under way. Owned
  * by the loop.
@@ -19,6 +19,7 @@ public final class PendingCount {
 
     private final StreamStore store;
     private final HiddenSchedules hidden;
+    private final FinishedAhead finished;
     private long count;
 
     /** {@link #count} covers the messages up to this sequence. */
@@ -30,6 +31,7 @@ public final class PendingCount {
     PendingCount(StreamMachine stream) {
         this.store = stream.store();
         this.hidden = new HiddenSchedules(stream);
+        this.finished = new FinishedAhead(stream);
     }
 
     /** Whether a removal of this message changes the count so far. */
@@ -41,6 +43,7 @@ public final class PendingCount {
     public void forget() {
         countedTo = NOT_BEGUN;
         hidden.forget();
+        finished.forget();
     }
 
     /** A message that matches was stored. */
@@ -65,9 +68,20 @@ public final class PendingCount {
         return passes;
     }
 
-    /** Whether a message that matches is a schedule that the consumer never gets. */
+    /** Whether a message that matches is a schedule or a finished job, which the consumer never gets. */
     boolean hides(ConsumerState consumer, long sequence) {
-        return hidden.hides(consumer, sequence);
+        return hidden.hides(consumer, sequence) || isFinished(consumer, sequence);
+    }
+
+    /** Whether a work queue holds this job only for a mirror or source. */
+    boolean isFinished(ConsumerState consumer, long sequence) {
+        return finished.hides(consumer, sequence);
+    }
+
+    /** The consumer has passed over such a job. */
+    void passedFinished(ConsumerState consumer, long sequence) {
+        finished.left(consumer, sequence);
+        delivered();
     }
 
     /** A message that was not delivered is gone; {@code subject} is null when nobody knows it. */
@@ -76,6 +90,7 @@ public final class PendingCount {
                 || (subject != null && consumer.filter().matches(subject));
         // With last_per_subject, a message that is not the last of its subject was never counted.
         if (covers(sequence) && matches && consumer.needs(sequence)) {
+            finished.left(consumer, sequence);
             count--;
         }
     }
@@ -104,7 +119,9 @@ public final class PendingCount {
                 countSlice(consumer.filter(), Math.max(countedTo + 1, consumer.nextSequence()), allowance);
             }
         }
-        return countedTo == COMPLETE && hidden.advance(consumer, allowance);
+        return countedTo == COMPLETE
+                && hidden.advance(consumer, allowance)
+                && finished.advance(consumer, count, allowance);
     }
 
     private void countSlice(SubjectFilter filter, long from, Allowance allowance) {
@@ -126,11 +143,11 @@ public final class PendingCount {
 
     /** The count, or 0 while it is not complete. */
     long ifKnown() {
-        return isComplete() ? Math.max(0, count - hidden.count()) : 0;
+        return isComplete() ? Math.max(0, count - hidden.count() - finished.count()) : 0;
     }
 
     private boolean isComplete() {
-        return countedTo == COMPLETE && hidden.isComplete();
+        return countedTo == COMPLETE && hidden.isComplete() && finished.isComplete();
     }
 
     /** The count, which is completed now if need be. */

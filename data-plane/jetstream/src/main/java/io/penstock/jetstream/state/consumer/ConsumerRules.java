@@ -167,6 +167,11 @@ public final class ConsumerRules {
         return counts(consumer.config()) && !consumer.isMirrorReader();
     }
 
+    /** Whether it is such a consumer, and feeds no mirror or source. */
+    public static boolean runsJobs(ConsumerState consumer) {
+        return isWorker(consumer) && consumer.config().ackPolicy() != AckPolicy.FLOW_CONTROL;
+    }
+
     private static void checkUnique(ConsumerTable others, String except, ConsumerConfig config) {
         Predicate<ConsumerState> conflicts = other -> !other.name().equals(except) && isWorker(other);
         if (others.byFilter().anyOverlapping(ConsumerState.filterOf(config), conflicts)) {

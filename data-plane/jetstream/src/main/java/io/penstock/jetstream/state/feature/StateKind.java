@@ -10,6 +10,9 @@ import java.util.List;
  * <p>A checkpoint keeps every kind, and so does a repair, which copies one. Each kind lists the transfers that drop it.
  */
 public enum StateKind {
+    /** A restored or promoted consumer has passed them already. */
+    FINISHED_JOBS(15, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
+
     /** A restored or promoted stream republishes only what it stores itself. */
     OUTBOX(14, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
     /** They describe one stream's log. A promoted standby notes those of its last cut in its metadata. */

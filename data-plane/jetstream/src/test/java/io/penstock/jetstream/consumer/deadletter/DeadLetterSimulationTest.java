@@ -89,6 +89,9 @@ class DeadLetterSimulationTest {
         /** By key, the highest stream sequence that was delivered. */
         private final Map<String, Long> highest = new HashMap<>();
 
+        /** The same when the filter last gained the key. Its given-up jobs come again then, as for a new consumer. */
+        private final Map<String, Long> highestAtWidening = new HashMap<>();
+
         private record InFlight(String value, long pulledAt) {}
 
         Run(int seed, boolean changing) {
@@ -147,6 +150,9 @@ class DeadLetterSimulationTest {
                 Message made = nodes.request(5 * SECOND, "$JS.API.CONSUMER.CREATE.S.c", request.toString());
                 faults.bury();
                 if (made != null && made.payload().contains("\"config\"")) {
+                    if (narrowed && !narrow) {
+                        List.of("S.2", "S.3").forEach(key -> highestAtWidening.put(key, highest.getOrDefault(key, 0L)));
+                    }
                     narrowed = narrow;
                     if (byKey != withKey) {
                         inFlight.clear();
@@ -244,6 +250,9 @@ class DeadLetterSimulationTest {
             }
             if (message.header("Penstock-Redriven") == null) {
                 long sequence = Long.parseLong(message.reply().split("\\.")[5]);
+                if (sequence < highestAtWidening.getOrDefault(message.subject(), 0L)) {
+                    return;
+                }
                 assertThat(sequence)
                         .as("order of %s", message.subject())
                         .isGreaterThanOrEqualTo(highest.getOrDefault(message.subject(), 0L));
