@@ -104,6 +104,7 @@ class ListBoundsTest {
     private static final Map<String, String> BOUNDED_ELSEWHERE = Map.of(
             "Body.subjects", "a promotion becomes an update of the stream",
             "Body.lost", "only the operator recovers a cluster",
+            "Reset.unfinished", "ConsumerChanges bounds it before it reads any",
             "Query.users", "the body's size bounds this hash set",
             "RestoredReaders.connectors", "only the control plane sends it",
             "Request.any", "only the control plane sends it, and TextSearch bounds it");
@@ -340,7 +341,7 @@ class ListBoundsTest {
         // The test's router compares each message with every subscription.
         long plain = work.of(() -> node.publish("s.key7", "x"));
         long scheduled = work.of(
-                () -> assertThat(refusal(node.publish("s.key7", "x", schedule))).isEmpty());
+                () -> assertThat(refusal(node.publish("s.key8", "x", schedule))).isEmpty());
 
         assertThat(scheduled - plain).isLessThan(SUBJECTS / 10);
     }
