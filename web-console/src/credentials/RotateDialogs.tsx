@@ -68,7 +68,7 @@ export function RotateUserDialog({ user, onClose, onIssued }: UserProps): ReactE
 export function RotateKeyDialog({ group, onClose }: { group: SigningKeyGroup; onClose: () => void }): ReactElement {
   const rotation = useRotationChoice(365, 'disconnected');
   const rotate = useWrite({
-    changes: ['groups'],
+    changes: ['groups', 'users', 'issuances', 'user-issuances'],
     send: (overlap: string, header) =>
       api.POST('/v1/signing-key-groups/{group}/actions/rotate', {
         params: { path: { group: group.id }, header },

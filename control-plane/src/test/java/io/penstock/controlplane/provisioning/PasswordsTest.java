@@ -11,6 +11,7 @@ import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.security.SecureRandom;
+import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,33 @@ class PasswordsTest extends PlanTest {
         assertThat(stateOf(second)).isEqualTo("revoked");
         assertThat(stateOf(first.text("issuance.id"))).isEqualTo("active");
         assertThat(stateOf(foreign)).isEqualTo("active");
+    }
+
+    @Test
+    void credentialsAreShownToEndWithTheirSigningKey() {
+        Answer first = succeeded(post(credentials, APP));
+        String old = first.text("issuance.id");
+        String rotate = "/v1/signing-key-groups/" + first.text("user.signing_key_group_id") + "/actions/rotate";
+        String issue = "/v1/users/" + first.text("user.id") + "/actions/issue";
+
+        succeeded(post(rotate, Map.of("overlap", "48h")));
+        Instant end = endOf(old);
+        assertThat(end).isBefore(Instant.parse(first.text("issuance.expires_at")));
+        assertThat(stateOf(old)).isEqualTo("active");
+
+        String newer = post(issue, Map.of()).text("issuance.id");
+        succeeded(post(rotate, Map.of("overlap", "1h")));
+        assertThat(endOf(old)).isEqualTo(end);
+        assertThat(endOf(newer)).isBefore(end);
+
+        succeeded(post(rotate, Map.of("overlap", "0s")));
+        assertThat(stateOf(post(issue, Map.of()).text("issuance.id"))).isEqualTo("active");
+        assertThat(stateOf(old)).isEqualTo("expired");
+        assertThat(stateOf(newer)).isEqualTo("expired");
+    }
+
+    private Instant endOf(String issuance) {
+        return Instant.parse(tenant.api().get("/v1/issuances/" + issuance).text("expires_at"));
     }
 
     private String stateOf(String issuance) {

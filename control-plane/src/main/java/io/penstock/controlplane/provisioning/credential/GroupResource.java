@@ -68,6 +68,7 @@ public class GroupResource {
     private final AccountRepository accounts;
     private final GroupRepository groups;
     private final UserRepository users;
+    private final GroupCredentials credentials;
     private final Accounts factory;
     private final AccountService accountService;
     private final FirstSync firstSync;
@@ -86,6 +87,7 @@ public class GroupResource {
             AccountRepository accounts,
             GroupRepository groups,
             UserRepository users,
+            GroupCredentials credentials,
             Accounts factory,
             AccountService accountService,
             FirstSync firstSync,
@@ -104,6 +106,7 @@ public class GroupResource {
         this.accounts = accounts;
         this.groups = groups;
         this.users = users;
+        this.credentials = credentials;
         this.factory = factory;
         this.accountService = accountService;
         this.firstSync = firstSync;
@@ -287,9 +290,11 @@ public class GroupResource {
         }
         return commands.of(() -> {
                     firstSync.awaitGroup(before.accountId(), id);
+                    List<String> ending = caller.onResource(id, _ -> credentials.valid(before.accountId(), id));
                     accountService.rotateGroup(
                             caller.reason("signing_key_group.rotate"), before.accountId(), id, overlap.toSeconds());
                     return commands.commit(id, scope -> {
+                        credentials.endAfter(ending, overlap);
                         GroupEntity row = groups.get(scope, id);
                         touch(row);
                         return Outcome.of(views.group(row))

@@ -68,7 +68,8 @@ class RemovalRevocations implements IssuanceRevoker, DueHandler {
         return tenancy.runAs(
                 task.orgId(),
                 _ -> sql.list(
-                        "select id from issuance where account_id = ?1 and state = 'issued' and revoke_at <= ?2 limit ?3",
+                        "select id from issuance where account_id = ?1 and state = 'issued' and revoke_at <= ?2"
+                                + " and expires_at > ?2 limit ?3",
                         Sql.TEXT,
                         task.accountId(),
                         clock.instant(),
