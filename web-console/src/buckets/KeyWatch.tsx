@@ -17,6 +17,7 @@ interface Props {
 /** The changes of a bucket's keys as they happen. */
 export function KeyWatch({ account, bucket, filter, onOpen }: Props) {
   const tail = useTail<KvChange>(keyWatch(account, bucket, filter));
+  const incomplete = tail.removed > 0 || tail.dropped > 0;
   const { zone } = usePrefs();
   const columns: Column<(typeof tail.rows)[number]>[] = [
     {
@@ -46,6 +47,14 @@ export function KeyWatch({ account, bucket, filter, onOpen }: Props) {
   return (
     <div style={{ padding: '8px 14px 12px 0' }}>
       <TailStatus tail={tail} removed="overwritten before they were read" />
+      {incomplete ? (
+        <p className="error-line" role="status" style={{ marginBottom: 8 }}>
+          {filter && !tail.dropped ? 'This list may be incomplete' : 'This list is incomplete'}:{' '}
+          {tail.dropped
+            ? 'changes came faster than the watch shows them.'
+            : 'values of this bucket were replaced or removed before the watch read them. A longer history keeps them.'}
+        </p>
+      ) : null}
       {tail.rows.length ? (
         <DataTable
           caption={`Changes of ${bucket}, newest first`}
@@ -54,7 +63,7 @@ export function KeyWatch({ account, bucket, filter, onOpen }: Props) {
           rowId={(row) => row.id}
           onOpen={(row) => onOpen(row.value.key)}
         />
-      ) : (
+      ) : incomplete ? null : (
         <p className="ink2">
           {filter || 'No key'} has {filter ? 'not ' : ''}changed yet.
         </p>

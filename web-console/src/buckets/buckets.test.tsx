@@ -14,7 +14,9 @@ it('creates the bucket that the form shows', async () => {
   await user.clear(history);
   await user.type(history, '5');
   await user.click(screen.getByRole('tab', { name: 'Terraform' }));
-  expect(screen.getByRole('region', { name: /Terraform/ }).textContent).toContain('resource "penstock_kv_bucket" "flags"');
+  expect(screen.getByRole('region', { name: /Terraform/ }).textContent).toContain(
+    'resource "penstock_kv_bucket" "flags"',
+  );
   await user.click(screen.getByRole('button', { name: 'Create KV bucket' }));
   await expect.poll(() => router.state.location.pathname).toBe(`${A}/kv/flags`);
   expect(state.access.kv.get('flags')?.bucket).toMatchObject({ history: 5, ttl: '0s', max_bytes: -1 });
@@ -99,7 +101,11 @@ it('shows the values a key had before, newest first', async () => {
   const { user } = renderApp(`${A}/kv/settings?key=limits.monthly`, freightState());
   const viewer = await screen.findByRole('region', { name: 'Key limits.monthly' });
   const history = await within(viewer).findByRole('table', { name: /History of limits.monthly/ });
-  const revisions = () => within(history).getAllByRole('row').slice(1).map((row) => row.firstChild?.textContent);
+  const revisions = () =>
+    within(history)
+      .getAllByRole('row')
+      .slice(1)
+      .map((row) => row.firstChild?.textContent);
   expect(revisions()).toEqual(['27', '26', '25']);
   await user.click(within(viewer).getByRole('button', { name: 'Edit' }));
   const value = within(viewer).getByLabelText(/^Value/);
@@ -108,3 +114,20 @@ it('shows the values a key had before, newest first', async () => {
   await user.click(within(viewer).getByRole('button', { name: 'Save value' }));
   await expect.poll(revisions).toEqual(['51', '27', '26', '25']);
 });
+
+it.each([
+  { removed: 1, dropped: 0, cause: /This list is incomplete: values of this bucket were replaced/ },
+  { removed: 0, dropped: 1, cause: /This list is incomplete: changes came faster/ },
+])(
+  'says that a watch is incomplete after $removed removed and $dropped dropped',
+  async ({ removed, dropped, cause }) => {
+    const { api } = renderApp(`${A}/kv/settings?watch=true`, freightState());
+    api.answer(
+      'GET',
+      /watch$/,
+      () => new Response(`${JSON.stringify({ data: [], dropped, removed, position: '9', end: null })}\n`),
+    );
+    await screen.findByText(cause);
+    expect(screen.queryByText(/changed yet/)).toBeNull();
+  },
+);
