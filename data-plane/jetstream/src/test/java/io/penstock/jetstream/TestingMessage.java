@@ -109,6 +109,7 @@ public record TestingMessage(
                 0,
                 0,
                 rights,
-                PublishRights.ALL);
+                PublishRights.ALL,
+                false);
     }
 }

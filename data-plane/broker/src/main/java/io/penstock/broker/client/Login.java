@@ -311,7 +311,8 @@ public final class Login {
                 TimeUnit.MILLISECONDS.toNanos(connection.started().toEpochMilli()),
                 connection.roundTripNanos(),
                 permissions.publishRights(),
-                permissions.subscribeRights());
+                permissions.subscribeRights(),
+                who.tenantSigned());
     }
 
     private static String orEmpty(String text) {

@@ -1,5 +1,7 @@
 package io.penstock.broker.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+
 /**
  * The publisher of a message, for audit, advisories and latency records.
  *
@@ -9,6 +11,7 @@ package io.penstock.broker.internal;
  * @param serviceAccount when the message came through a service import: the exporting account, else empty
  * @param rights where it may publish in its own account; nowhere when that is not known
  * @param subscribeRights where it may subscribe; everywhere when that is not known
+ * @param tenantSigned whether a tenant's key or callout chose the user's name
  */
 public record MessageOrigin(
         String kind,
@@ -26,7 +29,8 @@ public record MessageOrigin(
         long startNanos,
         long roundTripNanos,
         PublishRights rights,
-        PublishRights subscribeRights) {
+        PublishRights subscribeRights,
+        @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean tenantSigned) {
     public MessageOrigin {
         // Requests that earlier releases stored in the metadata's log lack it.
         subscribeRights = subscribeRights == null ? PublishRights.ALL : subscribeRights;
@@ -64,7 +68,8 @@ public record MessageOrigin(
                 startNanos,
                 roundTripNanos,
                 PublishRights.NONE,
-                PublishRights.ALL);
+                PublishRights.ALL,
+                false);
     }
 
     /** The kind of the control plane's connections. As a kind, the mark crosses routes and logs in their present form. */

@@ -19,9 +19,10 @@ public final class Recipient {
 
     private Recipient() {}
 
-    /** A user keeps its id when its keys change. */
+    /** A user keeps its id when its keys change. A tenant's key or callout can repeat any name, so there the signer counts too. */
     public static String of(MessageOrigin user) {
-        return NatsHash.of(user.account() + " " + (user.nameTag().isEmpty() ? user.user() : user.nameTag()));
+        String signer = user.tenantSigned() ? "/" + user.issuerKey() : "";
+        return NatsHash.of(user.account() + signer + " " + (user.nameTag().isEmpty() ? user.user() : user.nameTag()));
     }
 
     public static String text(long id) {

@@ -458,7 +458,8 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
                 TimeUnit.MILLISECONDS.toNanos(started().toEpochMilli()),
                 roundTripNanos(),
                 permissions().publishRights(),
-                permissions().subscribeRights());
+                permissions().subscribeRights(),
+                who.tenantSigned());
     }
 
     /** The other side learns its permissions only in the handshake, so it has to connect again. */

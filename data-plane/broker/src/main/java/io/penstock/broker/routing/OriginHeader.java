@@ -70,6 +70,9 @@ final class OriginHeader {
         put(info, "issuer_key", origin.issuerKey());
         put(info, "name_tag", origin.nameTag());
         put(info, "kind", origin.kind());
+        if (origin.tenantSigned()) {
+            info.put("tenant_signed", true);
+        }
         if (NEED_RIGHTS.stream().anyMatch(subject::contains)) {
             put(info, "pub", origin.rights());
             put(info, "sub", origin.subscribeRights());
@@ -130,7 +133,8 @@ final class OriginHeader {
                     start.getEpochSecond() * 1_000_000_000L + start.getNano(),
                     info.path("rtt").asLong(),
                     rights(info.path("pub")),
-                    info.has("sub") ? rights(info.path("sub")) : PublishRights.ALL);
+                    info.has("sub") ? rights(info.path("sub")) : PublishRights.ALL,
+                    info.path("tenant_signed").asBoolean());
         } catch (JsonProcessingException | DateTimeParseException e) {
             return otherwise;
         }

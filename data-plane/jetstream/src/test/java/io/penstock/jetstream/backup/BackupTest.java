@@ -372,7 +372,8 @@ class BackupTest {
                 0,
                 0,
                 PublishRights.ALL,
-                PublishRights.ALL);
+                PublishRights.ALL,
+                false);
         String queue = "'name':'S','retention':'" + retention + "'";
         String mirror = "{'name':'M','mirror':{'name':'S'},'metadata':{'penstock.suspended':'%s'}}";
         api("STREAM.CREATE.S", "{" + queue + "}");

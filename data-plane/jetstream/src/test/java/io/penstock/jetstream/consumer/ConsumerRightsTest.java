@@ -16,6 +16,7 @@ import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.TestingWorker;
 import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +28,8 @@ class ConsumerRightsTest {
     private static final String WATCHER = "'deliver_subject':'_INBOX.w','ack_policy':'none'";
 
     private final TestingSimNode node = new TestingSimNode();
+
+    private String issuer = "issuer";
 
     @BeforeEach
     void start() {
@@ -41,7 +44,23 @@ class ConsumerRightsTest {
 
     private void logIn(String kind, String account, String key, String name, String publish, String subscribe) {
         node.client.origin = new MessageOrigin(
-                kind, 1, account, "", key, "", "", "", "", "", "issuer", name, 0, 0, only(publish), only(subscribe));
+                kind,
+                1,
+                account,
+                "",
+                key,
+                "",
+                "",
+                "",
+                "",
+                "",
+                issuer,
+                name,
+                0,
+                0,
+                only(publish),
+                only(subscribe),
+                issuer.startsWith("tenant"));
     }
 
     private void logIn(String key, String name, String publish, String subscribe) {
@@ -118,6 +137,19 @@ class ConsumerRightsTest {
         assertThat(DeliverRights.authority(stored())).isEqualTo(authority);
         assertThat(DeliverRights.recipient(stored()))
                 .isEqualTo(onlyToCreator ? Recipient.parse(Recipient.of(node.client.origin)) : Recipient.ANY);
+    }
+
+    @Test
+    void aNameThatATenantSignedIsNotTheRecipientOfItsNamesakes() {
+        List<Long> recipients = new ArrayList<>();
+        for (String signer : List.of("issuer", "rotated", "tenant's key", "tenant's callout")) {
+            issuer = signer;
+            logIn("key of " + signer, "site", "none", ">");
+            put("S", "'deliver_subject':'to." + recipients.size() + "'");
+            recipients.add(DeliverRights.recipient(stored()));
+        }
+        assertThat(recipients.removeFirst()).isEqualTo(recipients.getFirst());
+        assertThat(recipients).doesNotHaveDuplicates();
     }
 
     @Test
