@@ -27,6 +27,12 @@ public record RequestId(
         PUBLISH,
         ACK,
         PULL,
-        GET
+        GET,
+        /** A message of an atomic or fast batch. The leader confirms only its arrival, and answers the publisher itself. */
+        BATCH;
+
+        public boolean isPublish() {
+            return this == PUBLISH || this == BATCH;
+        }
     }
 }

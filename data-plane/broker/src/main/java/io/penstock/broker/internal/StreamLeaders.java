@@ -31,6 +31,9 @@ public interface StreamLeaders {
          */
         boolean keepsRequests();
 
+        /** Whether every node that may lead it knows {@link RequestId.Kind#BATCH}. */
+        boolean takesNumberedBatches();
+
         /** Whether the request is a direct get that followers answer too. Only those of object buckets have a target. */
         boolean anyReplicaAnswers(String subject);
 

@@ -80,9 +80,14 @@ final class ClientRequest extends OpenRequest {
     }
 
     static RequestId.Kind kindOf(Envelope message) {
-        if (LeaderRouter.isPublish(message)) {
-            return RequestId.Kind.PUBLISH;
-        }
+        return LeaderRouter.isPublish(message) ? kindOfPublish(message) : kindOfRequest(message);
+    }
+
+    static RequestId.Kind kindOfPublish(Envelope message) {
+        return isInBatch(message) ? RequestId.Kind.BATCH : RequestId.Kind.PUBLISH;
+    }
+
+    private static RequestId.Kind kindOfRequest(Envelope message) {
         if (AuthorityRules.isAck(message.subjectSlice())) {
             return RequestId.Kind.ACK;
         }
@@ -93,14 +98,14 @@ final class ClientRequest extends OpenRequest {
     static Policy policyOf(Envelope message, RequestId.Kind kind) {
         Slice body = message.content().payloadInArray();
         return switch (kind) {
-            case PUBLISH -> isInBatch(message) ? Policy.UNNUMBERED : Policy.REPEATABLE;
+            case BATCH -> Policy.AT_MOST_ONCE;
             case ACK ->
                 body == null || body.startsWith(NAK) || body.startsWith(NEXT) ? Policy.AT_MOST_ONCE : Policy.REPEATABLE;
             case GET ->
                 body == null || hasField(body, BATCH_GET) || hasField(body, MULTI_GET)
                         ? Policy.AT_MOST_ONCE
                         : Policy.REPEATABLE;
-            case PULL -> Policy.REPEATABLE;
+            case PUBLISH, PULL -> Policy.REPEATABLE;
         };
     }
 
@@ -221,11 +226,11 @@ final class ClientRequest extends OpenRequest {
 
     @Override
     protected boolean awaitsAck() {
-        return policy != Policy.UNNUMBERED && hasWaitingPublisher();
+        return kind == RequestId.Kind.PUBLISH && hasWaitingPublisher();
     }
 
     private boolean hasWaitingPublisher() {
-        return kind == RequestId.Kind.PUBLISH && reply != null && !isCopy;
+        return kind.isPublish() && reply != null && !isCopy;
     }
 
     @Override

@@ -12,7 +12,7 @@ public abstract class OpenRequest {
         AT_MOST_ONCE,
         /** There is no memory for its payload, so it is sent at once or not at all. */
         UNKEPT,
-        /** It waits for its turn, and then takes ordinary routing. */
+        /** It waits for its turn, and then takes ordinary routing. Only for batches in a cluster with older nodes. */
         UNNUMBERED
     }
 

@@ -194,7 +194,7 @@ public final class RequestQueue {
         boolean accepted = takesTurns(now) && !probing;
         return open.values().stream()
                 .limit(MAX_SEARCHED)
-                .filter(request -> request.kind == RequestId.Kind.PUBLISH && request.isOfClosedConnection())
+                .filter(request -> request.kind.isPublish() && request.isOfClosedConnection())
                 .filter(request -> !accepted || request.attempt != attempt)
                 .mapToLong(request -> request.addedAt)
                 .findFirst()
@@ -218,7 +218,7 @@ public final class RequestQueue {
         request.addedAt = now;
         open.put(request.number, request);
         openBytes += request.bytes;
-        if (unsent.isEmpty() && request.policy != Policy.UNNUMBERED && now <= heldAfter && maySend(now)) {
+        if (unsent.isEmpty() && request.policy != Policy.UNNUMBERED && now <= heldAfter && maySend(request, now)) {
             return transmit(request, now);
         }
         unsent.add(request);
@@ -227,6 +227,11 @@ public final class RequestQueue {
 
     private boolean maySend(long now) {
         return reachable && now - retryAt >= 0 && (!probing || inFlight == 0);
+    }
+
+    /** A batch would be lost with a silent leader, so it waits. */
+    private boolean maySend(OpenRequest request, long now) {
+        return request.kind == RequestId.Kind.BATCH ? leaderAnswers(now) : maySend(now);
     }
 
     private boolean leaderAnswers(long now) {
@@ -349,7 +354,7 @@ public final class RequestQueue {
             if (request.closed) {
                 continue;
             }
-            if (request.policy == Policy.UNNUMBERED ? !leaderAnswers(now) : !maySend(now)) {
+            if (!maySend(request, now)) {
                 return;
             }
             if (request.addedAt > heldAfter) {

@@ -91,7 +91,7 @@ final class StreamSender {
         if (kind == RequestId.Kind.GET && goesToAnyReplica(message)) {
             return false;
         }
-        Policy policy = ClientRequest.policyOf(message, kind);
+        Policy policy = policyOf(message, kind, current);
         if (policy == Policy.UNNUMBERED && queue.mayBypass(now)) {
             return false;
         }
@@ -102,11 +102,11 @@ final class StreamSender {
         }
         boolean hasReply = !message.replySlice().isEmpty();
         if (!kept && queue.mayBypass(now)) {
-            if (!hasReply || kind != RequestId.Kind.PUBLISH || publisher == null) {
+            if (!kind.isPublish() || (!hasReply && kind != RequestId.Kind.BATCH) || publisher == null) {
                 return false;
             }
             // The publish still gets a number, so that its publisher hears of its loss. The pause bounds these.
-            policy = policy == Policy.REPEATABLE ? Policy.UNKEPT : policy;
+            policy = Policy.UNKEPT;
         } else if (!kept && !hasReply && !queue.hasUnsent()) {
             // A refusal would be silent.
             return false;
@@ -141,6 +141,12 @@ final class StreamSender {
         return true;
     }
 
+    private static Policy policyOf(Envelope message, RequestId.Kind kind, Target stream) {
+        return kind == RequestId.Kind.BATCH && !stream.takesNumberedBatches()
+                ? Policy.UNNUMBERED
+                : ClientRequest.policyOf(message, kind);
+    }
+
     /**
      * Whether a bucket's direct get takes ordinary routing. One that must leave this node goes to the leader and is kept,
      * because a put waits until its deadline if the node that has its get dies.
@@ -158,7 +164,7 @@ final class StreamSender {
         return stream.keepsRequests()
                 && !message.replySlice().isEmpty()
                 && LeaderRouter.isPublish(message)
-                && ClientRequest.policyOf(message, RequestId.Kind.PUBLISH) == Policy.REPEATABLE
+                && ClientRequest.kindOfPublish(message) == RequestId.Kind.PUBLISH
                 && stream.mayGetLeader()
                 && stream.isMember(self)
                 && router.leaders().hasInterest(message);
@@ -175,13 +181,14 @@ final class StreamSender {
 
     /** As {@link #take}, for the stream alone. The publisher is another account or a stream, so it is neither paused nor refused. */
     boolean takeCopy(Envelope message, Target current, long now) {
-        Policy policy = ClientRequest.policyOf(message, RequestId.Kind.PUBLISH);
+        RequestId.Kind kind = ClientRequest.kindOfPublish(message);
+        Policy policy = policyOf(message, kind, current);
         if (!prepare(message, current, now)
                 || (policy == Policy.UNNUMBERED && queue.mayBypass(now))
                 || !memory.tryChargeSpare(ClientRequest.bytesOf(message))) {
             return false;
         }
-        ClientRequest request = new ClientRequest(this, message, RequestId.Kind.PUBLISH, policy);
+        ClientRequest request = new ClientRequest(this, message, kind, policy);
         request.reachedOthers = true;
         request.isCopy = true;
         RequestId id = queue.add(request, now);

@@ -41,9 +41,9 @@ class ClientRequestTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             orders                        | r         | Nats-Msg-Id: 1                        | -                 | PUBLISH REPEATABLE
-            orders                        | r         | Nats-Batch-Id: 1                      | x                 | PUBLISH UNNUMBERED
-            orders                        | r.1.$FI   | X: 1                                  | x                 | PUBLISH UNNUMBERED
-            orders                        | _R_.1     | Nats-Request-Info: {"reply":"r.$FI"}  | x                 | PUBLISH UNNUMBERED
+            orders                        | r         | Nats-Batch-Id: 1                      | x                 | BATCH AT_MOST_ONCE
+            orders                        | r.1.$FI   | X: 1                                  | x                 | BATCH AT_MOST_ONCE
+            orders                        | _R_.1     | Nats-Request-Info: {"reply":"r.$FI"}  | x                 | BATCH AT_MOST_ONCE
             orders                        | r         | Origin-Nats-Batch-Id: 1               | x                 | PUBLISH REPEATABLE
             orders                        | r         | Nats-Batch-Id-Of-Origin: 1            | x                 | PUBLISH REPEATABLE
             orders                        | r         | X: Nats-Batch-Id: 1                   | x                 | PUBLISH REPEATABLE

@@ -312,12 +312,24 @@ class RequestQueueTest {
         add("nak", Policy.AT_MOST_ONCE);
         add("a", Policy.REPEATABLE);
         assertThat(queue.mayBypass(SECOND)).isFalse();
-        add("batch", Policy.UNNUMBERED);
+        add("batch", Policy.UNNUMBERED, RequestId.Kind.BATCH);
         queue.leaderChanged(true, 2, 0);
         IntStream.range(0, 3).forEach(queue::step);
         answer(resent.getFirst(), Outcome.STORED);
         queue.step(3);
         assertThat(events).containsExactly("resent a", "answered a", "routed batch");
+    }
+
+    @Test
+    void aBatchWaitsWhileItsLeaderIsSilentAndIsNotRepeated() {
+        add("sent batch", Policy.AT_MOST_ONCE, RequestId.Kind.BATCH);
+        now = SECOND;
+        assertThat(add("later batch", Policy.AT_MOST_ONCE, RequestId.Kind.BATCH))
+                .isNull();
+        queue.leaderChanged(true, 2, now);
+        stepAfter(0);
+        stepAfter(0);
+        assertThat(events).containsExactly("resent later batch");
     }
 
     @Test

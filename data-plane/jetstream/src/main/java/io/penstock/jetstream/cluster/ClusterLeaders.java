@@ -212,6 +212,11 @@ public final class ClusterLeaders implements StreamLeaders {
         }
 
         @Override
+        public boolean takesNumberedBatches() {
+            return machine.state().supports(ClusterFeature.SAFE_DEFAULTS);
+        }
+
+        @Override
         public Leader leader() {
             KnownStream now = serving();
             if (now == null) {

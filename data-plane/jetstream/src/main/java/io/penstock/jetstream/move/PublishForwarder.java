@@ -172,11 +172,9 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     /** A message came that is for the other group. */
     @Override
     public void take(Incoming command) {
-        // A numbered publish is resent to the other group by its own node.
-        if (command instanceof PublishCommand message
-                && message.numbered() == null
-                && canForward(message)
-                && !isOver()) {
+        // A numbered publish is resent to the other group by its own node. A numbered batch would overtake it, so it
+        // fails.
+        if (command instanceof PublishCommand message && !message.cameOnlyHere() && canForward(message) && !isOver()) {
             waiting.add(message);
             pass();
         } else {

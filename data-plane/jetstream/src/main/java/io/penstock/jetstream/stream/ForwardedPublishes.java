@@ -202,7 +202,7 @@ public final class ForwardedPublishes {
     /** Lets a direct publish pass or wait, or drops it because its forwarded copy came first. */
     Progress admit(PublishCommand command) {
         overtaken |= !sourceCaughtUp && !isPaused();
-        if (regional || command.numbered() != null) {
+        if (regional || command.cameOnlyHere()) {
             if (isPaused()) {
                 waiting.add(command);
             } else if (overtaken) {

@@ -4,7 +4,6 @@ import io.penstock.broker.internal.AnswerBatch.Outcome;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MoveMark;
 import io.penstock.broker.internal.ObjectDescription;
-import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamTrace;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.jetstream.account.Messages;
@@ -94,6 +93,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     /** Null unless the publisher's node keeps the message until it has an answer. */
     private final NumberedRequests.Request numbered;
 
+    private final boolean onlyHere;
+
     /** The message's producer headers, or null. */
     private final ProducerPart producer;
 
@@ -131,8 +132,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
             int payloadOffset,
             ProducerPart producer) {
         this.producer = producer;
-        this.numbered = (NumberedRequests.Request) message.admitted();
-        this.numberBytes = headLength(stream, numbered) - headLength(stream, null);
+        this.numbered = NumberedRequests.Request.answeredBy(message);
+        this.onlyHere = message.admitted() != null;
+        this.numberBytes = PublishHead.length(stream, numbered) - PublishHead.length(stream, null);
         this.stream = stream;
         this.intake = intake;
         this.arrival = arrival;
@@ -155,13 +157,15 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         byte[] trimmed = trimmedHeaders(stream.machine().config().maxMsgSize(), message);
         int headers = trimmed == null ? message.headersLength() : trimmed.length;
         int payload = message.payloadLength();
-        NumberedRequests.Request numbered = (NumberedRequests.Request) message.admitted();
-        int head = headLength(stream, numbered)
+        NumberedRequests.Request numbered = NumberedRequests.Request.answeredBy(message);
+        int head = PublishHead.length(stream, numbered)
                 + ByteWriter.varintBytes(subject.length())
                 + subject.length()
                 + ByteWriter.varintBytes(headers);
         ByteWriter out = new ByteWriter(head + headers + payload);
-        head(out, RecordType.PUBLISH_V2, stream, numbered).latin(subject).varint(headers);
+        PublishHead.write(out, RecordType.PUBLISH_V2, stream, numbered)
+                .latin(subject)
+                .varint(headers);
         int headersAt = out.reserve(headers);
         int payloadAt = out.reserve(payload);
         byte[] record = out.array();
@@ -195,36 +199,14 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         moveMark = MoveMark.NONE;
     }
 
-    /** Writes what precedes the body of a publish's record. */
-    private static ByteWriter head(
-            ByteWriter out, RecordType type, StreamWriter stream, NumberedRequests.Request numbered) {
-        if (numbered == null) {
-            return out.u8(type.code()).varint(stream.id());
-        }
-        RequestId id = numbered.id();
-        out.u8(RecordType.NUMBERED.code()).varint(stream.id());
-        return out.int64(id.sender())
-                .varint(id.number())
-                .varint(id.number() - id.oldestOpen())
-                .u8(type.code());
-    }
-
-    private static int headLength(StreamWriter stream, NumberedRequests.Request numbered) {
-        int plain = 1 + ByteWriter.varintBytes(stream.id());
-        if (numbered == null) {
-            return plain;
-        }
-        RequestId id = numbered.id();
-        return plain
-                + Long.BYTES
-                + ByteWriter.varintBytes(id.number())
-                + ByteWriter.varintBytes(id.number() - id.oldestOpen())
-                + 1;
-    }
-
     /** Null unless the publisher's node keeps the message until it has an answer. */
     public NumberedRequests.Request numbered() {
         return numbered;
+    }
+
+    /** Whether the publisher's node sent it to this leader alone, in its connection's order. */
+    public boolean cameOnlyHere() {
+        return onlyHere;
     }
 
     /** Null unless the message fits only without its {@link AddedHeaders}, or without the digest that a leaf link added. */
@@ -267,7 +249,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
             int offset) {
         int length = bytes.length - offset;
         ByteWriter out = new ByteWriter(96 + subject.length() + headers.length + length);
-        produced.write(head(out, RecordType.PUBLISH_ONCE, stream, numbered));
+        produced.write(PublishHead.write(out, RecordType.PUBLISH_ONCE, stream, numbered));
         return out.latin(subject).block(headers).raw(bytes, offset, length).toBytes();
     }
 
@@ -328,7 +310,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     public void missed() {
         drop();
         // The other group may have received the batch itself, unless it came early.
-        if (batch == null || early) {
+        if (batch == null || early || onlyHere) {
             stream.replies().notTaken(this);
         }
     }

@@ -157,7 +157,7 @@ final class PublishPipeline {
         // The target of a move may also have received one that has waited here.
         boolean waited = command.stage() != Stage.ARRIVAL && (command.early() || !ownership.heardElsewhere());
         boolean onlyHere = waited
-                || command.numbered() != null
+                || command.cameOnlyHere()
                 || writer.account().loopContext().regional();
         if (onlyHere || !writer.account().hasInterest(command.subject())) {
             writer.replies().notTaken(command);

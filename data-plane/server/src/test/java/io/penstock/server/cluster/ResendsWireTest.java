@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -143,6 +144,63 @@ class ResendsWireTest {
             }
 
             assertStored(client, "BATCH", 2);
+        }
+    }
+
+    @Test
+    void batchesKeepTheirPlaceAmongPublishesThroughMovesAndALostLeader() throws Exception {
+        int leader = create("PLACE", "'allow_atomic':true");
+        try (TestingClient client = connect(leader + 1, "a")) {
+            AtomicInteger sent = new AtomicInteger();
+            IntConsumer publish = _ -> {
+                for (int i = 0; i < 5; i++) {
+                    String id = Integer.toString(sent.incrementAndGet());
+                    Headers batch = new Headers()
+                            .put("Nats-Batch-Id", id)
+                            .put("Nats-Batch-Sequence", "1")
+                            .put("Nats-Batch-Commit", "1");
+                    client.nats().publish("PLACE", batch, bytes(id));
+                    client.nats().publish("PLACE", bytes(Integer.toString(sent.incrementAndGet())));
+                }
+            };
+            killDuring(leader, 100, publish);
+            for (int replicas : List.of(1, 3)) {
+                String config = "{'name':'PLACE','subjects':['PLACE'],'allow_atomic':true,'num_replicas':%d}";
+                client.nats()
+                        .publish(
+                                "$JS.API.STREAM.UPDATE.PLACE",
+                                "_INBOX.x",
+                                bytes(config.formatted(replicas).replace('\'', '"')));
+                pace(1, 300, publish);
+            }
+            nodes.awaitWhole(0, "PLACE", 3);
+            int count = (int) client.nats()
+                    .jetStream()
+                    .publish("PLACE", bytes(Integer.toString(sent.get() + 1)))
+                    .getSeqno();
+
+            List<Integer> stored =
+                    client.texts("PLACE", count).stream().map(Integer::valueOf).toList();
+            assertThat(stored).isSorted().doesNotHaveDuplicates().hasSizeGreaterThan(sent.get() * 3 / 4);
+            assertThat(stored.stream().filter(number -> number % 2 == 0)).hasSize(sent.get() / 2);
+        }
+    }
+
+    @Test
+    void aFastBatchSurvivesPlannedTransfers() throws Exception {
+        int leader = create("FAST", "'allow_batched':true");
+        try (TestingClient client = connect(leader + 1, "a")) {
+            pace(0, 299, round -> {
+                if (round % 100 == 20) {
+                    client.nats().publish("$JS.API.STREAM.LEADER.STEPDOWN.FAST", "_INBOX.x", bytes(""));
+                }
+                for (int number = round * 10 + 1; number <= round * 10 + 10; number++) {
+                    String reply = "_INBOX.f.b.100.fail.%d.%d.$FI".formatted(number, number == 1 ? 0 : 1);
+                    client.nats().publish("FAST", reply, bytes(Integer.toString(number)));
+                }
+            });
+
+            assertStored(client, "FAST", 3000);
         }
     }
 

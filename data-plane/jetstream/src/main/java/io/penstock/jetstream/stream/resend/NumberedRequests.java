@@ -2,6 +2,7 @@ package io.penstock.jetstream.stream.resend;
 
 import io.penstock.broker.internal.AnswerBatch;
 import io.penstock.broker.internal.AnswerBatch.Outcome;
+import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.jetstream.account.AccountContext;
@@ -83,6 +84,13 @@ public final class NumberedRequests implements StreamLeaders.Receiver {
         private final Attempt attempt;
         private boolean claimed;
 
+        /** The request that the outcome of this publish must answer, or null. */
+        public static Request answeredBy(InboundMessage publish) {
+            return publish.admitted() instanceof Request request && request.id.kind() != RequestId.Kind.BATCH
+                    ? request
+                    : null;
+        }
+
         private Request(RequestId id, Attempt attempt) {
             this.id = id;
             this.attempt = attempt;
@@ -97,7 +105,7 @@ public final class NumberedRequests implements StreamLeaders.Receiver {
             return firstPending(attempt.earlier) != null;
         }
 
-        /** Whether a publish is for this stream, whose pipeline must then answer it. On the publisher's event loop. */
+        /** Whether a publish is for this stream, whose pipeline must then answer it unless it is in a batch. On the publisher's event loop. */
         public boolean claim(StreamMachine taker) {
             boolean mine = !claimed && taker == machine;
             claimed |= mine;
@@ -107,9 +115,10 @@ public final class NumberedRequests implements StreamLeaders.Receiver {
         @Override
         public void routed(boolean received) {
             if (claimed) {
-                return;
-            }
-            if (!received || id.kind() == RequestId.Kind.PUBLISH) {
+                if (id.kind() == RequestId.Kind.BATCH) {
+                    group.loop().execute(() -> answer(Outcome.DONE));
+                }
+            } else if (!received || id.kind().isPublish()) {
                 group.loop().execute(() -> answer(isLeading() ? Outcome.NO_SUBSCRIBER : Outcome.NOT_TAKEN));
             } else if (id.kind() == RequestId.Kind.PULL) {
                 group.loop().execute(() -> answer(Outcome.DONE));

@@ -13,6 +13,7 @@ import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.metrics.RecoveryCheck;
+import io.penstock.storage.StreamStore;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,9 @@ class ResendSimulationTest {
     private TestingSender sender;
     private int published;
 
+    /** Whether every third message is an atomic batch of its own. */
+    private boolean withBatches;
+
     private void start(long seed, int nodes, String config) {
         cluster = new TestingMembers(seed, nodes, nodes, "").withSoloStreams();
         cluster.awaitGroups(3);
@@ -49,6 +53,19 @@ class ResendSimulationTest {
             for (TestingSender each : senders) {
                 if (publishing && cluster.nodes.random().nextInt(8) == 0) {
                     each.publish(Integer.toString(++published));
+                    if (withBatches) {
+                        String id = Integer.toString(++published);
+                        each.request(
+                                RequestId.Kind.BATCH,
+                                "S.a",
+                                id,
+                                "Nats-Batch-Id",
+                                id,
+                                "Nats-Batch-Sequence",
+                                "1",
+                                "Nats-Batch-Commit",
+                                "1");
+                    }
                     each.publish(Integer.toString(++published));
                 }
                 each.step();
@@ -106,7 +123,10 @@ class ResendSimulationTest {
             }
             default -> {
                 for (int replicas : new int[] {1, 3}) {
-                    ask("STREAM.UPDATE.S", "{'name':'S','subjects':['S.>'],'num_replicas':" + replicas + "}");
+                    ask(
+                            "STREAM.UPDATE.S",
+                            "{'name':'S','subjects':['S.>'],'allow_atomic':" + withBatches + ",'num_replicas':"
+                                    + replicas + "}");
                     for (int i = 0; i < 20; i++) {
                         run(200, true);
                         sender.reconnect();
@@ -125,6 +145,27 @@ class ResendSimulationTest {
                 .filter(which)
                 .forEach(node -> cluster.nodes.pause(node, millis * SECOND / 1000));
         run(millis, true);
+    }
+
+    @Test
+    void aBatchIsStoredInItsPlaceOrNotAtAll() {
+        Seeds.play("resent batches", 8, seed -> new ResendSimulationTest().playBatches(seed));
+    }
+
+    private void playBatches(long seed) {
+        start(seed, 3, "'allow_atomic':true");
+        senders = List.of(sender);
+        withBatches = true;
+        for (int i = 0; i < 3; i++) {
+            fault(2500);
+        }
+
+        StreamStore store = stream().machine().store();
+        List<Integer> stored = LongStream.rangeClosed(1, store.state().lastSequence())
+                .mapToObj(seq -> Integer.valueOf(new String(store.load(seq).payload(), StandardCharsets.UTF_8)))
+                .toList();
+        assertThat(stored).isSorted().doesNotHaveDuplicates().hasSizeGreaterThan(published * 5 / 6);
+        assertThat(stored.stream().filter(number -> number % 3 != 2)).hasSize(published / 3 * 2);
     }
 
     @Test

@@ -25,11 +25,13 @@ final class TestingSender {
     /** One request and what its client heard. */
     final class Sent extends OpenRequest {
         final TestingMessage message;
+        final boolean isPublish;
         final List<String> answers = new ArrayList<>();
 
         Sent(RequestId.Kind kind, TestingMessage message) {
-            super(kind, Policy.REPEATABLE, 1);
+            super(kind, kind == RequestId.Kind.BATCH ? Policy.AT_MOST_ONCE : Policy.REPEATABLE, 1);
             this.message = message;
+            this.isPublish = kind == RequestId.Kind.PUBLISH;
         }
 
         @Override
@@ -63,7 +65,7 @@ final class TestingSender {
 
         @Override
         protected boolean awaitsAck() {
-            return !message.subject().startsWith("$JS.");
+            return isPublish;
         }
 
         @Override
