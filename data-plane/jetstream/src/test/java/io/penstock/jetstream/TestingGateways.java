@@ -203,6 +203,8 @@ public final class TestingGateways {
         public void flush() {}
 
         @Override
-        public void publishSystemEvent(String suffix, byte[] payload) {}
+        public boolean publishSystemEvent(String suffix, byte[] payload) {
+            return true;
+        }
     }
 }

@@ -176,8 +176,8 @@ public final class TestingInternalClient implements InternalClient {
     public void flush() {}
 
     @Override
-    public void publishSystemEvent(String suffix, byte[] payload) {
-        systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+    public boolean publishSystemEvent(String suffix, byte[] payload) {
+        return systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
     }
 
     public int subscriptions() {

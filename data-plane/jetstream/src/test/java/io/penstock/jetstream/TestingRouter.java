@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Routing of one account between nodes and clients, in the test's own thread; nodes can vanish or be cut off. */
 public final class TestingRouter {
@@ -20,6 +21,9 @@ public final class TestingRouter {
 
     /** What went to the system account, each with the end of its subject. */
     public final List<TestingSimNode.Message> systemEvents = new ArrayList<>();
+
+    /** Whether the system events of a node reach a subscriber. */
+    public Predicate<String> hearsSystemEvents = _ -> true;
 
     /** Sees each message in the turn that sends it, and may lose it. */
     public interface Link {
@@ -190,8 +194,10 @@ public final class TestingRouter {
         public void flush() {}
 
         @Override
-        public void publishSystemEvent(String suffix, byte[] payload) {
-            systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+        public boolean publishSystemEvent(String suffix, byte[] payload) {
+            return hearsSystemEvents.test(node)
+                    && systemEvents.add(
+                            TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
         }
     }
 }

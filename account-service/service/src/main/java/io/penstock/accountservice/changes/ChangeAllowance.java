@@ -35,7 +35,7 @@ final class ChangeAllowance {
         }
         Kind kind = kind(change);
         if (taken.getOrDefault(kind, 0) == PER_HOUR) {
-            drop(1);
+            drop(Math.max(1, change.dropped()));
             return false;
         }
         taken.merge(kind, 1, Integer::sum);

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.accountservice.store.ClientText;
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.UUID;
 
 /**
@@ -50,12 +51,12 @@ public record ClientChange(
     private static final int LONGEST_TEXT = 255;
     private static final int LONGEST_ID = 128;
 
-    /** Reads an audit event of a node. */
-    static ClientChange of(JsonNode event, Instant time) {
+    /** Reads an audit event of a node, which may have kept it while nobody subscribed. */
+    static ClientChange of(JsonNode event, Instant now) {
         JsonNode client = event.path("client");
         return new ClientChange(
                 ClientText.of(event.path("id").asText(""), LONGEST_ID),
-                time,
+                timeOf(event, now),
                 text(event, "action"),
                 text(event, "stream"),
                 text(event, "consumer"),
@@ -65,9 +66,18 @@ public record ClientChange(
                 text(client, "name"),
                 event.at("/error/err_code").asInt(),
                 text(event.path("error"), "description"),
-                0,
+                event.path("dropped").asLong(),
                 text(client, "issuer_key"),
                 null);
+    }
+
+    private static Instant timeOf(JsonNode event, Instant now) {
+        try {
+            Instant stated = Instant.parse(event.path("timestamp").asText());
+            return stated.isBefore(now) ? stated : now;
+        } catch (DateTimeParseException _) {
+            return now;
+        }
     }
 
     static ClientChange dropped(long count, Instant time) {

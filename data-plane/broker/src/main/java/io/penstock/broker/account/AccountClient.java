@@ -159,12 +159,11 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
-    public void publishSystemEvent(String suffix, byte[] payload) {
+    public boolean publishSystemEvent(String suffix, byte[] payload) {
         Account system = context.system().get();
-        if (system != null) {
-            String subject = "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
-            system.internalClient(origin.kind()).publish(Authority.DATA, subject, null, new byte[0], payload);
-        }
+        String subject = "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
+        return system != null
+                && system.internalClient(origin.kind()).publish(Authority.DATA, subject, null, new byte[0], payload);
     }
 
     private record HandlerTarget(InternalHandler handler) implements MessageTarget {

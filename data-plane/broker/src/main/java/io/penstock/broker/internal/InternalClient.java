@@ -126,8 +126,12 @@ public interface InternalClient {
         publish(reply, null, status.getBytes(StandardCharsets.ISO_8859_1), new byte[0]);
     }
 
-    /** Publishes an event about this account in the system account, on {@code $SYS.ACCOUNT.<account>.<suffix>}. */
-    void publishSystemEvent(String suffix, byte[] payload);
+    /**
+     * Publishes an event about this account in the system account, on {@code $SYS.ACCOUNT.<account>.<suffix>}.
+     *
+     * @return whether anybody subscribes
+     */
+    boolean publishSystemEvent(String suffix, byte[] payload);
 
     /** Whether a subscription in the account (or behind it) matches this literal subject. */
     boolean hasInterest(String subject);

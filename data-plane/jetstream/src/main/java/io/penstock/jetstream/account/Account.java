@@ -30,6 +30,7 @@ public final class Account {
     private final Map<String, StreamLeaders.Receiver> receivers = new ConcurrentHashMap<>();
     private final MemoryLedger.Share memory;
     private final BatchRoom batches;
+    private final AuditOutbox audit;
     private final AtomicLong apiTotal = new AtomicLong();
     private final AtomicLong apiErrors = new AtomicLong();
     private volatile Access access = Access.NONE;
@@ -39,6 +40,7 @@ public final class Account {
         this.name = name;
         this.memory = memory;
         this.batches = batches;
+        this.audit = new AuditOutbox(memory);
     }
 
     public String name() {
@@ -73,6 +75,10 @@ public final class Account {
             remote = new RemoteStreams(name);
         }
         return remote;
+    }
+
+    public AuditOutbox audit() {
+        return audit;
     }
 
     public StorageLedger ledger() {

@@ -95,6 +95,7 @@ public final class ClusterNode implements ClusterMember {
     private final StoreWiring stores;
     private final NodeHealth health;
     private final LeaderTransfers transfers;
+    private final LoggedDeletions deletions;
     private long ticks;
     private boolean stopped;
 
@@ -127,6 +128,7 @@ public final class ClusterNode implements ClusterMember {
         this.links = links;
         this.loop = control.loop();
         this.self = settings.name();
+        this.deletions = new LoggedDeletions(control);
         MetaStore store = new MetaStore(disk, directory);
         this.machine = new MetaMachine(loop, store, writer, new Changes());
         this.streams = new MetadataStreams(machine);
@@ -350,6 +352,11 @@ public final class ClusterNode implements ClusterMember {
         }
 
         @Override
+        public void audited(String account, byte[] event) {
+            deletions.applied(account, event);
+        }
+
+        @Override
         public void entryApplied() {
             parts.assignments().publish();
         }
@@ -357,6 +364,7 @@ public final class ClusterNode implements ClusterMember {
         @Override
         public void role(Role role, String leader) {
             LOG.debug("metadata: {}, led by {}", role, leader.isEmpty() ? "nobody" : leader);
+            deletions.leaderChanged(role == Role.LEADER, !leader.isEmpty());
             parts.balancer().leaderChanged();
             stores.checks().step();
             if (role == Role.LEADER) {

@@ -247,6 +247,51 @@ class AccountPolicyTest {
                 .isEqualTo("{\"user\":\"u\",\"name_tag\":\"\",\"host\":\"127.0.0.1\",\"name\":\"test\"}");
     }
 
+    @Test
+    void auditEventsWaitForASubscriberAndThoseBeyondTheBoundAreCounted() {
+        TestingMembers c = cluster();
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(1, true));
+        c.create("S", 3, "");
+        c.router.systemEvents.clear();
+        c.router.hearsSystemEvents = _ -> false;
+        for (int i = 0; i < AuditOutbox.MAX_EVENTS_OF_A_KIND + 2; i++) {
+            c.api("STREAM.DELETE.absent", "");
+        }
+        assertThat(error(c.api("STREAM.DELETE.S", ""))).isZero();
+        c.nodes.run(5 * SECOND);
+        c.router.hearsSystemEvents = _ -> true;
+        c.nodes.run(5 * SECOND);
+
+        assertThat(summaries(c.router.systemEvents))
+                .hasSize(AuditOutbox.MAX_EVENTS_OF_A_KIND + 2)
+                .endsWith("stream.delete absent 10059", "stream.delete S 0", "dropped  0");
+        assertThat(TestingSimNode.json(c.router.systemEvents.getLast())
+                        .path("dropped")
+                        .asInt())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void theNextLeaderPublishesTheEventOfARecentDeletion() {
+        TestingMembers c = cluster();
+        c.create("OLD", 3, "");
+        c.create("S", 3, "");
+        c.api("STREAM.DELETE.OLD", "");
+        c.nodes.run(40 * SECOND);
+        c.router.systemEvents.clear();
+        String leader = c.metaLeader().name;
+        c.router.hearsSystemEvents = node -> !node.equals(leader);
+        c.api("STREAM.DELETE.S", "");
+        c.crash(leader, false);
+        c.nodes.run(10 * SECOND);
+
+        assertThat(summaries(c.router.systemEvents)).containsExactly("stream.delete S 0");
+        assertThat(TestingSimNode.json(c.router.systemEvents.getFirst())
+                        .at("/client/user")
+                        .asText())
+                .isEqualTo("u");
+    }
+
     private static List<String> summaries(List<TestingSimNode.Message> events) {
         return events.stream()
                 .map(TestingSimNode::json)

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.NotProposedException;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.account.StreamDirectory;
@@ -12,6 +13,7 @@ import io.penstock.jetstream.api.catalog.ConsumerLimitChanges;
 import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.catalog.StreamAdmission;
 import io.penstock.jetstream.api.catalog.StreamChange;
+import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.DeleteCondition;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
@@ -292,15 +294,23 @@ public final class ClusterChanges {
     }
 
     private void commitDelete(StreamChange change, StreamAssignment stream) {
-        MetaRecord deleted = new MetaRecord.StreamDeleted(stream.account(), stream.stream(), stream.generation());
-        commit(change, List.of(deleted), () -> finishDelete(change, stream), () -> refuse(change));
+        byte[] event = machine.state().supports(ClusterFeature.SAFE_DEFAULTS)
+                ? AuditEvents.ofDeletion(change.call(), stream.stream())
+                : null;
+        MetaRecord deleted =
+                new MetaRecord.StreamDeleted(stream.account(), stream.stream(), stream.generation(), event);
+        commit(change, List.of(deleted), () -> finishDelete(change, stream, event != null), () -> refuse(change));
     }
 
     /** The account's next change waits, so that the old leader takes no publish for a new stream of the same name. */
-    private void finishDelete(StreamChange change, StreamAssignment stream) {
+    private void finishDelete(StreamChange change, StreamAssignment stream, boolean audited) {
         ApiCall call = change.call();
         Runnable answer = new BoundedWait(hosts.control().loop(), () -> {
-            Responder.success(call, DELETE);
+            if (audited) {
+                Responder.successWithoutEvent(call, DELETE);
+            } else {
+                Responder.success(call, DELETE);
+            }
             call.account().advisories().stream("DELETED", stream.stream(), "delete");
         });
         lists.awaitUnserved(stream, () -> {

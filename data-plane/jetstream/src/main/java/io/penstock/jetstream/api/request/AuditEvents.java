@@ -1,12 +1,11 @@
 package io.penstock.jetstream.api.request;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
-import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.AuditOutbox;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiSubjects;
-import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -17,11 +16,11 @@ import java.util.Map;
 
 /**
  * Publishes what clients create, change and delete on {@code $SYS.ACCOUNT.<account>.JS.AUDIT} in the system account, for
- * the control plane's audit log. The node that answers a request publishes its event. Called on the loop.
+ * the control plane's audit log. The node that answers a request publishes its event, unless the metadata's log
+ * carries it. Called on the loop.
  */
 public final class AuditEvents {
-    private static final String SUBJECT = "JS.AUDIT";
-    private static final String TYPE = "io.penstock.jetstream.v1.audit";
+    private static final String STREAM_DELETE = "stream.delete";
 
     /** Longer texts are cut, so that a client cannot choose the size of an event. */
     private static final int MAX_TEXT_CHARS = 255;
@@ -30,7 +29,7 @@ public final class AuditEvents {
     private static final Map<String, String> STREAM_ACTIONS = Map.of(
             "$JS.API.STREAM.CREATE.", "stream.create",
             "$JS.API.STREAM.UPDATE.", "stream.update",
-            "$JS.API.STREAM.DELETE.", "stream.delete",
+            "$JS.API.STREAM.DELETE.", STREAM_DELETE,
             "$JS.API.STREAM.PURGE.", "stream.purge",
             "$JS.API.STREAM.MSG.DELETE.", "stream.message_delete");
 
@@ -47,6 +46,11 @@ public final class AuditEvents {
                 publish(call, action, Subjects.toUtf8(ApiSubjects.stream(call.subject())), null, error);
             }
         });
+    }
+
+    /** The event of a stream's deletion that is yet to be logged, or null if the request gives none. */
+    public static byte[] ofDeletion(ApiCall call, String stream) {
+        return call.isPart() ? null : event(call, STREAM_DELETE, stream, null, null);
     }
 
     /** A restore has ended; {@code error} is null when the stream is there. */
@@ -66,15 +70,27 @@ public final class AuditEvents {
     }
 
     private static void publish(ApiCall call, String action, String stream, String consumer, ApiError error) {
-        HostedAccount account = call.account();
-        InternalClient client = account.client();
+        byte[] event = event(call, action, stream, consumer, error);
+        if (event != null) {
+            AccountContext account = call.account().context();
+            account.shared().audit().publish(account, kind(action, error), event);
+        }
+    }
+
+    private static AuditOutbox.Kind kind(String action, ApiError error) {
+        if (error != null || !(action.endsWith("delete") || action.endsWith("purge"))) {
+            return AuditOutbox.Kind.OTHER;
+        }
+        return action.equals(STREAM_DELETE) ? AuditOutbox.Kind.STREAM_DELETION : AuditOutbox.Kind.OTHER_REMOVAL;
+    }
+
+    private static byte[] event(ApiCall call, String action, String stream, String consumer, ApiError error) {
         // While there is no leader every node refuses the request, which would give one event per node.
         boolean unavailable = error != null && error.equals(JsError.CLUSTER_NOT_AVAIL.of());
-        if (client == null || unavailable || call.management() || MqttStreams.isMqtt(stream)) {
-            return;
+        if (unavailable || call.management() || MqttStreams.isMqtt(stream)) {
+            return null;
         }
-        ObjectNode event = Advisories.event(account.host().context(), TYPE);
-        event.put("account", account.name()).put("action", action).put("stream", cut(stream));
+        ObjectNode event = AuditOutbox.event(call.account().context(), action).put("stream", cut(stream));
         if (consumer != null) {
             event.put("consumer", consumer);
         }
@@ -90,8 +106,7 @@ public final class AuditEvents {
         if (error != null) {
             event.set("error", JetStreamJson.tree(error).put("description", cut(error.description())));
         }
-        client.publishSystemEvent(SUBJECT, JetStreamJson.write(event));
-        account.host().context().touched(client);
+        return JetStreamJson.write(event);
     }
 
     private static String cut(String text) {

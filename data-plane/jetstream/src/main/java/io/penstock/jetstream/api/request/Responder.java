@@ -64,6 +64,15 @@ public final class Responder {
         ok(call, type, JetStreamJson.object().put("success", true));
     }
 
+    /** As {@link #success}, for a change whose record carries its audit event. */
+    public static void successWithoutEvent(ApiCall call, String type) {
+        reply(
+                call,
+                null,
+                Headers.NONE,
+                answer(type, null, JetStreamJson.object().put("success", true)));
+    }
+
     /** Tells why a record was refused; not that the stream is gone, in a cluster: who has it, or the metadata, knows. */
     public static void refused(ApiCall call, String type, ApplyResult.Refused refused) {
         if (refused != ApplyResult.GONE || !call.account().host().clustered()) {
@@ -152,6 +161,13 @@ public final class Responder {
     }
 
     private static void send(ApiCall call, ApiError error, byte[] headers, byte[] bytes) {
+        reply(call, error, headers, bytes);
+        if (!call.isPart()) {
+            AuditEvents.answered(call, error);
+        }
+    }
+
+    private static void reply(ApiCall call, ApiError error, byte[] headers, byte[] bytes) {
         if (call.reply() != null) {
             call.account().send(call.reply(), null, headers, bytes);
         }
@@ -167,6 +183,5 @@ public final class Responder {
         GroupHost host = call.account().host();
         host.options().latencies().apiRequest().record(host.loop().steady() - call.heard());
         call.account().advisories().audit(call.subject(), call.body(), call.origin(), bytes);
-        AuditEvents.answered(call, error);
     }
 }

@@ -236,6 +236,9 @@ final class MetaApplier {
             subjects.remove(r.account());
         }
         listener.removed(r.account(), r.stream(), r.generation());
+        if (r.event() != null) {
+            listener.audited(r.account(), r.event());
+        }
         return true;
     }
 

@@ -13,4 +13,7 @@ public interface MetaListener {
     default void stream(StreamAssignment stream) {}
 
     default void removed(String account, String stream, long generation) {}
+
+    /** The change just before has this audit event. */
+    default void audited(String account, byte[] event) {}
 }

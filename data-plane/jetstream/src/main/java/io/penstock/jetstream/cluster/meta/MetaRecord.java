@@ -68,7 +68,12 @@ public sealed interface MetaRecord {
      */
     record StreamMoved(String account, String stream, long generation, long version) implements MetaRecord {}
 
-    record StreamDeleted(String account, String stream, long generation) implements MetaRecord {}
+    /** @param event the audit event of a client's request, or null */
+    record StreamDeleted(String account, String stream, long generation, byte[] event) implements MetaRecord {
+        public StreamDeleted(String account, String stream, long generation) {
+            this(account, stream, generation, null);
+        }
+    }
 
     /** Entry of the log: records one after the other. */
     static byte[] encode(List<MetaRecord> records) {
@@ -118,7 +123,15 @@ public sealed interface MetaRecord {
                         .text(r.stream())
                         .varint(r.generation())
                         .varint(r.version());
-            case StreamDeleted r -> out.u8(7).text(r.account()).text(r.stream()).varint(r.generation());
+            case StreamDeleted r -> {
+                out.u8(r.event() == null ? 7 : 15)
+                        .text(r.account())
+                        .text(r.stream())
+                        .varint(r.generation());
+                if (r.event() != null) {
+                    out.block(r.event());
+                }
+            }
         }
     }
 
@@ -141,6 +154,7 @@ public sealed interface MetaRecord {
             case 13 -> new BalancerPaused(in.bool());
             case 14 ->
                 new StreamSet(in.text(), in.text(), in.varint(), in.block(), in.text(), request(in), in.varint());
+            case 15 -> new StreamDeleted(in.text(), in.text(), in.varint(), in.block());
             default ->
                 throw new IllegalStateException("metadata record of unknown type " + type
                         + ": it was written by a newer version; run the newest version on all nodes");
