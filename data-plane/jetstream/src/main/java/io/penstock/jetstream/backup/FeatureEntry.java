@@ -137,12 +137,20 @@ final class FeatureEntry {
         try {
             ByteReader times = new ByteReader(
                     Base64.getDecoder().decode(own.path("schedules").asText()));
-            for (long left = times.hasMore() ? times.varint() : 0; left > 0; left--) {
+            boolean stated = times.hasMore();
+            long listed = 0;
+            for (long left = stated ? times.varint() : 0; left > 0; left--) {
                 long sequence = times.varint();
+                // A mirror keeps the messages of cancelled schedules.
+                schedules.removeGone(listed + 1, sequence - 1, _ -> false);
+                listed = sequence;
                 long due = Math.max(ScheduleIndex.UNPLANNED, times.varint());
                 if (schedules.dueOf(sequence) != ScheduleIndex.ABSENT) {
                     schedules.put(sequence, due);
                 }
+            }
+            if (stated) {
+                schedules.removeGone(listed + 1, Long.MAX_VALUE, _ -> false);
             }
         } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
             throw new ArchiveException(ArchiveEntry.STATE + ": the times of the schedules cannot be read");

@@ -123,7 +123,7 @@ public final class RemovalFeeds implements StreamFeature {
     private Feed open(RemovalRequest request, StreamState state) {
         RemovalLog log = request.scope() == RemovalRequest.Scope.ERASURES
                 ? Cut.removalsOf(machine).openForErasures()
-                : Cut.removalsOf(machine).openForMirror(state.lastSequence(), unproven());
+                : Cut.removalsOf(machine).openForMirror(state.lastSequence(), unproven(machine));
         machine.features().deletions().replay(0, log);
         long since = machine.isVolatile()
                 ? stream.identitySince()
@@ -135,7 +135,7 @@ public final class RemovalFeeds implements StreamFeature {
     }
 
     /** A mirror may have the messages that were lost to damage or left behind by a failover. */
-    private NavigableMap<Long, Long> unproven() {
+    static NavigableMap<Long, Long> unproven(StreamMachine machine) {
         NavigableMap<Long, Long> ranges = machine.lost().ranges();
         for (SkippedSequences skipped : SkippedSequences.all(machine.config())) {
             var before = ranges.floorEntry(skipped.first());

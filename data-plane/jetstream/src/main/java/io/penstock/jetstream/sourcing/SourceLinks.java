@@ -40,6 +40,9 @@ public final class SourceLinks implements StreamFeature {
     /** Null unless a link copies a mirror's origin in the account. */
     private MirrorRemovals removals;
 
+    /** Null when {@link #removals} is. */
+    private MirrorSchedules schedules;
+
     private GroupLoop.Timer timer;
 
     /** Whether the links have yet to hear that messages were removed. */
@@ -129,9 +132,11 @@ public final class SourceLinks implements StreamFeature {
     private void followRemovals() {
         if (removals != null) {
             removals.close();
+            schedules.close();
         }
         SourceLink link = links.get(Source.MIRROR_KEY);
         removals = link == null || link.source().config().external() != null ? null : new MirrorRemovals(stream, link);
+        schedules = removals == null ? null : new MirrorSchedules(stream, link);
     }
 
     @Override
@@ -151,6 +156,7 @@ public final class SourceLinks implements StreamFeature {
         connect();
         if (removals != null) {
             removals.tick();
+            schedules.tick();
         }
         reads.update();
     }

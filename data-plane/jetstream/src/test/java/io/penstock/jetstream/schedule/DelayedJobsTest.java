@@ -5,6 +5,7 @@ import static io.penstock.jetstream.Stored.json;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingSimCluster;
 import io.penstock.jetstream.TestingSimNode;
@@ -419,5 +420,56 @@ class DelayedJobsTest {
         refused(cancel("fired", "", "3"), 19061, "it has fired");
         assertThat(work("W")).containsExactly("at once", "fired");
         assertThat(node.payloads("S")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"limits", "workqueue", "interest"})
+    void aPromotedBackupFiresNothingThatItsOriginCancelled(String retention) {
+        node.create("O", BASE + ",'retention':'" + retention + "'");
+        node.create("BETWEEN", "'mirror':{'name':'O'}");
+        node.create("S", "'mirror':{'name':'BETWEEN'}");
+        node.loop.advance(SECOND);
+        List.of("deleted", "purged", "cancelled", "wanted").forEach(job -> delay(job, 60));
+        for (int i = 0; i < 2_100; i++) {
+            delay("many." + i, 60);
+        }
+        node.loop.advance(3 * SECOND);
+        node.api("STREAM.MSG.DELETE.O", "{\"seq\":1,\"no_erase\":true}");
+        node.api("STREAM.PURGE.O", "{\"filter\":\"jobs.later.purged\"}");
+        node.api("STREAM.PURGE.O", "{\"filter\":\"jobs.later.many.*\"}");
+        assertThat(error(cancel("cancelled", "", "1"))).isZero();
+        node.loop.advance(6 * SECOND);
+        assertThat(node.payloads("S")).contains("deleted", "purged", "cancelled");
+
+        node.api("STREAM.DELETE.O", "");
+        assertThat(error(node.update("S", BASE))).isZero();
+        consumer("W", "jobs.run");
+        node.loop.advance(60 * SECOND);
+        assertThat(work("W")).filteredOn(job -> !job.isEmpty()).containsExactly("wanted");
+    }
+
+    @Test
+    void aBackupKeepsAScheduleWhoseFiringItCouldNotCopy() {
+        node.create("O", BASE);
+        node.create("S", "'mirror':{'name':'O'},'max_msgs':1,'discard':'new'");
+        delay("a", 10);
+        node.loop.advance(20 * SECOND);
+        node.api("STREAM.DELETE.O", "");
+        assertThat(error(node.update("S", BASE))).isZero();
+        consumer("W", "jobs.run");
+        node.loop.advance(SECOND);
+        assertThat(work("W")).containsExactly("a");
+    }
+
+    @Test
+    void aFiringNamesItsScheduleOnceTheStreamIsCopied() {
+        node.create("S", BASE);
+        node.create("M", "'mirror':{'name':'S'}");
+        node.publish("jobs.other", "");
+        delay("a", 10);
+        node.loop.advance(11 * SECOND);
+        assertThat(node.stream("S").machine().store().load(3).headers())
+                .asString(StandardCharsets.UTF_8)
+                .contains("Nats-Schedule-Sequence: 2\r\n");
     }
 }

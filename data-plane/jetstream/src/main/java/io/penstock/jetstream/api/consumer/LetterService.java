@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.consumer;
 
+import io.penstock.jetstream.sourcing.MirrorSchedules;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.api.request.Immediate;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
@@ -75,6 +76,7 @@ public final class LetterService {
                 case LetterRequest.Routes routes -> reply.accept(routes(stream, routes));
                 case LetterRequest.ForFailover request -> FailoverService.answer(stream, request.body(), reply);
                 case LetterRequest.ForMirror request -> reply.accept(RemovalFeeds.answer(stream, request.body()));
+                case LetterRequest.ForSchedules request -> reply.accept(MirrorSchedules.answer(stream, request.body()));
                 case null ->
                     reply.accept(LetterReply.refused("the leader of stream " + name + " does not know this request"));
             }

@@ -108,6 +108,14 @@ public sealed interface LetterRequest {
         }
     }
 
+    /** A mirror's question about which schedules still wait. The package {@code sourcing} reads its body. */
+    record ForSchedules(byte[] body) implements LetterRequest {
+        @Override
+        public void write(ByteWriter out) {
+            out.u8('W').block(body);
+        }
+    }
+
     /** Null for a request of a later release. */
     static LetterRequest read(ByteReader in) {
         return switch (in.u8()) {
@@ -125,6 +133,7 @@ public sealed interface LetterRequest {
             case 'D' -> new Delete(Selection.read(in), in.text());
             case 'F' -> new ForFailover(in.block());
             case 'M' -> new ForMirror(in.block());
+            case 'W' -> new ForSchedules(in.block());
             case 'O' -> new Routes(in.latin(), in.text());
             default -> null;
         };
