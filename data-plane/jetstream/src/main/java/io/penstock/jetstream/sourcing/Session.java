@@ -40,6 +40,7 @@ final class Session implements CopyHandler {
     private final long copiedUntil;
 
     private final CopiedBefore repeats;
+    private final Trail trail;
     private final EarlierCopies earlier;
     private final BufferBudget budget;
     private final Runnable wake;
@@ -77,12 +78,14 @@ final class Session implements CopyHandler {
             long position,
             long copiedUntil,
             CopiedBefore repeats,
+            Trail trail,
             EarlierCopies earlier,
             BufferBudget budget,
             Runnable wake) {
         this.requests = requests;
         this.copiedUntil = copiedUntil;
         this.repeats = repeats;
+        this.trail = trail;
         this.earlier = earlier;
         this.consumer = created;
         this.delivered = created.streamSequence();
@@ -128,11 +131,24 @@ final class Session implements CopyHandler {
         consumerSequence++;
         delivered = Math.max(delivered, delivery.streamSequence);
         pending = delivery.pending;
-        return needed && !repeats.includes(message) && pack(message);
+        return needed && !repeats.includes(message) && packUnlessBack(message);
     }
 
-    private boolean pack(InboundMessage message) {
-        int size = FRAMING_BYTES + message.subject().length() + message.headersLength() + message.payloadLength();
+    private boolean packUnlessBack(InboundMessage message) {
+        if (message.headersLength() == 0 || !trail.applies()) {
+            return pack(message, null);
+        }
+        byte[] headers = Messages.headers(message);
+        String passed = trail.of(headers);
+        return passed == null
+                ? pack(message, headers)
+                : !trail.returns(passed, message.subject()) && pack(message, Trail.write(headers, passed));
+    }
+
+    /** @param headers null for the message's own */
+    private boolean pack(InboundMessage message, byte[] headers) {
+        int headersLength = headers == null ? message.headersLength() : headers.length;
+        int size = FRAMING_BYTES + message.subject().length() + headersLength + message.payloadLength();
         boolean cut = open != null && (count == CHUNK_MESSAGES || open.length() + size > CHUNK_BYTES);
         if (cut) {
             full.add(cut());
@@ -147,9 +163,11 @@ final class Session implements CopyHandler {
             open = new ByteWriter(Math.max(size, nextCapacity));
         }
         open.varint(delivery.streamSequence).varint(delivery.time).latin(message.subject());
-        int headersAt = open.varint(message.headersLength()).reserve(message.headersLength());
+        int headersAt = open.varint(headersLength).reserve(headersLength);
         int payloadAt = open.varint(message.payloadLength()).reserve(message.payloadLength());
-        if (message.headersLength() > 0) {
+        if (headers != null) {
+            System.arraycopy(headers, 0, open.array(), headersAt, headersLength);
+        } else if (headersLength > 0) {
             message.copyHeaders(open.array(), headersAt);
         }
         if (message.payloadLength() > 0) {
