@@ -21,6 +21,9 @@ public final class FailoverMetadata {
     /** On a side stream: the identity of the stream whose messages it keeps. */
     public static final String UNCOPIED_FROM = "penstock.uncopied_from";
 
+    /** On a side stream: the first sequence that the live stream may never have had. */
+    public static final String UNCOPIED_SEQ = "penstock.uncopied_seq";
+
     private static final String FORMER_NAMES = "penstock.former_names";
     private static final String ORIGIN_PROMOTION = "penstock.origin_promotion";
     private static final String SKIPPED = "penstock.skipped_sequences";
@@ -52,6 +55,7 @@ public final class FailoverMetadata {
             "penstock.demoted",
             "penstock.superseded",
             UNCOPIED_FROM,
+            UNCOPIED_SEQ,
             BUCKET_STREAM);
 
     private FailoverMetadata() {}

@@ -207,6 +207,9 @@ public class RepublishTask implements DueHandler {
         SideValues values = new SideValues(jetStream, live, side, clock.instant(), store);
         SideObjects objects = new SideObjects(jetStream, live, side.name(), values, progress.versions);
         Consumer<RawMessage> publisher = message -> {
+            if (SideForm.isRepeatedFiring(message, side, live.info())) {
+                return;
+            }
             if (StreamKind.of(live.name()) == StreamKind.OBJECT_BUCKET) {
                 objects.publish(message);
             } else if (SideValues.keepsLastValues(live.info()) && !SideForm.isJob(message)) {

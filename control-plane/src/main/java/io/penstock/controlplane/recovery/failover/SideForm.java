@@ -46,7 +46,7 @@ final class SideForm {
 
     /** They were about the first publish. A second one would be refused with them, or would remove newer messages. */
     private static final Pattern OF_FIRST_PUBLISH = Pattern.compile(
-            "Nats-(Expected-.*|Batch-.*|Trace-.*|Rollup|Scheduler|Schedule-Next)|Penstock-(Producer.*|Resent)",
+            "Nats-(Expected-.*|Batch-.*|Trace-.*|Rollup|Scheduler|Schedule-(Next|Sequence))|Penstock-(Producer.*|Resent)",
             Pattern.CASE_INSENSITIVE);
 
     private SideForm() {}
@@ -85,8 +85,9 @@ final class SideForm {
         if (uncopied.messages() == 0) {
             return withoutMirror(config);
         }
+        ObjectNode metadata = config.putObject("metadata").put(FailoverMetadata.UNCOPIED_SEQ, Long.toString(uncopied.firstSeq()));
         if (!uncopied.identity().isEmpty()) {
-            config.putObject("metadata").put(FailoverMetadata.UNCOPIED_FROM, uncopied.identity());
+            metadata.put(FailoverMetadata.UNCOPIED_FROM, uncopied.identity());
         }
         // Without the region's prefix the name leads to the live stream.
         config.putObject("mirror")
@@ -160,6 +161,17 @@ final class SideForm {
     /** Whether the broker stored the message in the place of an expired one. It is no job. */
     static boolean isMarker(RawMessage message) {
         return message.payload().length == 0 && headers(message.headers()).containsKey("Nats-Marker-Reason");
+    }
+
+    /** Whether it is a firing of a schedule that the standby had copied, and so has fired or cancelled itself. */
+    static boolean isRepeatedFiring(RawMessage message, StreamInfo side, StreamInfo live) {
+        long uncopied = side.metadata().path(FailoverMetadata.UNCOPIED_SEQ).asLong();
+        // A stream without schedules has such headers from its sources, or from clients that pass a job on.
+        return header(message, "Nats-Schedule-Sequence")
+                        .filter(sequence -> sequence.matches("[0-9]{1,18}") && Long.parseLong(sequence) < uncopied)
+                        .isPresent()
+                && header(message, "Nats-Scheduler").isPresent()
+                && live.config().path("allow_msg_schedules").asBoolean();
     }
 
     record Position(String stream, long sequence) {}

@@ -115,6 +115,22 @@ class RepublishTest extends TenantWithBroker {
     }
 
     @Test
+    void leavesOutTheFiringsOfSchedulesThatTheStandbyHad() {
+        store("s.run", "fired twice", Map.of("Nats-Scheduler", "s.a", "Nats-Schedule-Sequence", "6"));
+        store("s.run", "fired once", Map.of("Nats-Scheduler", "s.b", "Nats-Schedule-Sequence", "7"));
+        finishTheFailback();
+        configure("S", "allow_msg_schedules:true,placement:{cluster:'east'}");
+        JsonNode side = SideForm.config(SIDE, info("S"), info("S"), new Uncopied(7, 2, 0, false, ""));
+        broker.config(account, SIDE).set("metadata", side.get("metadata"));
+        begin();
+        assertHas(run(), "state:'succeeded'");
+
+        assertThat(info("S").messages()).isEqualTo(1);
+        assertThat(answers.requests("s.run").getLast().payload()).isEqualTo("fired once");
+        assertThat(answers.requests("s.run").getLast().headers()).doesNotContainKey("Nats-Schedule-Sequence");
+    }
+
+    @Test
     void aMessageStaysUntilItIsAcknowledgedAndKeepsItsIdMeanwhile() {
         store("s.a", "one", Map.of());
         finishTheFailback();

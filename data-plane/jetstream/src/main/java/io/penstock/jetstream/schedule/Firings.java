@@ -1,5 +1,6 @@
 package io.penstock.jetstream.schedule;
 
+import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.ScheduleRecord;
 import io.penstock.jetstream.state.StreamMachine;
@@ -25,6 +26,7 @@ final class Firings {
     /** A read brings the messages behind it too, so this many sequences need none of their own. */
     private static final int READ_AHEAD_MESSAGES = 64;
 
+    private final StreamMachine stream;
     private final StreamStore store;
     private final long now;
     private final ScheduleRecord record;
@@ -36,6 +38,7 @@ final class Firings {
     private NotCachedException miss;
 
     Firings(StreamMachine stream, long now) {
+        this.stream = stream;
         this.store = stream.store();
         this.now = now;
         this.record = new ScheduleRecord(stream.id());
@@ -98,9 +101,19 @@ final class Firings {
                 due,
                 next,
                 schedule.target(),
-                schedule.firedHeaders(copied.headers(), message.subject(), next),
+                named(schedule.firedHeaders(copied.headers(), message.subject(), next), message, copied),
                 copied.payload());
         fired++;
+    }
+
+    /** After a failover, the schedule's sequence tells whether the standby has made the firing too. */
+    private byte[] named(byte[] headers, StoredMessage schedule, StoredMessage copied) {
+        if (!stream.features().deletions().exists()) {
+            return headers;
+        }
+        byte[] named = HeaderEdits.set(headers, Schedule.SEQUENCE, Long.toString(schedule.sequence()));
+        // The schedule was admitted for a firing without this header.
+        return ScheduleRecord.fits(stream.config(), named, copied.payload()) ? named : headers;
     }
 
     ScheduleRecord record() {

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.binary.ByteReader;
@@ -46,6 +47,11 @@ public final class ScheduleRecord {
     public void fire(StoredMessage schedule, long due, long next, String target, byte[] headers, byte[] payload) {
         out.varint(schedule.sequence()).varint(due).varint(next).bool(true);
         out.latin(schedule.subject()).latin(target).block(headers).block(payload);
+    }
+
+    /** Whether a stream takes a firing of this size. */
+    public static boolean fits(StreamConfig stream, byte[] headers, byte[] payload) {
+        return PublishChecks.sealedOrTooLarge(stream, headers.length, payload.length) == null;
     }
 
     public int length() {

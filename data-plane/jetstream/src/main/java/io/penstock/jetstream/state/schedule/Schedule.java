@@ -31,6 +31,9 @@ public record Schedule(Timing timing, String zone, String target, String source,
     public static final String SCHEDULER = "Nats-Scheduler";
     public static final String NEXT = "Nats-Schedule-Next";
 
+    /** On a firing in a stream that a standby or mirror has copied: the sequence of its schedule. */
+    public static final String SEQUENCE = "Nats-Schedule-Sequence";
+
     /** The value of {@link #NEXT} that ends a schedule. */
     public static final String PURGE = "purge";
 
