@@ -5,6 +5,11 @@ import static io.penstock.controlplane.testing.Registry.schema;
 import static io.penstock.controlplane.testing.Registry.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.controlplane.testing.TestingAccountService;
+import io.penstock.controlplane.testing.Await;
+import java.time.Duration;
+import java.util.Set;
+import io.penstock.protocol.text.BoundStreams;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.penstock.controlplane.PlanTest;
@@ -336,6 +341,27 @@ class SchemaRegistryTest extends PlanTest {
         registry.bind("S");
         assertThat(tenant.api().get(registry.bindings("S")).status()).isEqualTo(404);
         assertThat(registry.delete("/subjects/a").status()).isEqualTo(200);
+    }
+
+    @Test
+    void theClaimsNameAStreamWhileItsBindingsReject() {
+        boundStream();
+        awaitBound(Set.of(BoundStreams.hash("S")));
+        registry.bind("S", Map.of("filter", "s.>", "schema", "a", "mode", "warn"));
+        awaitBound(Set.of());
+        registry.bind("S", Map.of("filter", "s.>", "schema", "a"));
+        tenant.api().delete(tenant.accountPath() + "/streams/S", "If-Match", "*");
+        assertThat(tenant.api().get(registry.bindings("S")).text("state")).isEqualTo("no_stream");
+        awaitBound(Set.of(BoundStreams.hash("S")));
+        registry.bind("S");
+        awaitBound(Set.of());
+    }
+
+    private void awaitBound(Set<String> hashes) {
+        Await.until(Duration.ofSeconds(30), () -> {
+            var sent = bean(TestingAccountService.class).account(tenant.account());
+            return sent != null && BoundStreams.of(sent.tags()).hashes().equals(hashes) ? sent : null;
+        });
     }
 
     @Test

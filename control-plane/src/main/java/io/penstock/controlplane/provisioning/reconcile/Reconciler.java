@@ -258,6 +258,9 @@ public class Reconciler {
         }
         List<String> tags = new ArrayList<>(replicas.tags(projects.findById(account.projectId)));
         tags.addAll(AccountRegions.tags(account));
+        if (!account.boundTags.isEmpty()) {
+            tags.addAll(List.of(account.boundTags.split(",")));
+        }
         return new AccountService.AccountSpec(
                 account.desiredGeneration,
                 account.name,

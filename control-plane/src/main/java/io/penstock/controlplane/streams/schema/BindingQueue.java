@@ -38,6 +38,7 @@ public class BindingQueue implements DueHandler {
     private final Locator locator;
     private final BindingRows rows;
     private final BindingSync sync;
+    private final BoundNames names;
     private final Background background;
 
     private final Turns turns =
@@ -50,7 +51,8 @@ public class BindingQueue implements DueHandler {
     private final Map<String, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
 
-    BindingQueue(Tenancy tenancy, Locator locator, BindingRows rows, BindingSync sync, Background background) {
+    BindingQueue(Tenancy tenancy, Locator locator, BindingRows rows, BindingSync sync, BoundNames names, Background background) {
+        this.names = names;
         this.tenancy = tenancy;
         this.locator = locator;
         this.rows = rows;
@@ -107,6 +109,9 @@ public class BindingQueue implements DueHandler {
     /** Starts the work that a sample shows. {@code complete} means that the account has no other streams. */
     public void compare(String orgId, String account, List<SeenStream> streams, boolean complete) {
         Map<String, Progress> known = byStream(orgId, account);
+        if (!known.isEmpty()) {
+            names.update(orgId, account);
+        }
         startDiffering(orgId, account, streams, known);
         if (complete) {
             streams.forEach(stream -> known.remove(stream.name()));
@@ -201,6 +206,7 @@ public class BindingQueue implements DueHandler {
                 (standby ? standbyTurns : turns).take(orgId, () -> {
                     waiting.remove(key, own);
                     sync.reconcile(orgId, account, stream);
+                    names.update(orgId, account);
                     return null;
                 });
             } finally {

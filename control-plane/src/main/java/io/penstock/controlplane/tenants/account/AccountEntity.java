@@ -44,6 +44,10 @@ public class AccountEntity extends TenantEntity {
     /** See {@code Entitlement.tags}; separated by commas. */
     public String planTags = "";
 
+    /** The tags of {@code BoundStreams}, separated by commas. */
+    @Column(insertable = false, updatable = false)
+    public String boundTags = "";
+
     /** Null for the default region. */
     public String homeRegion;
 

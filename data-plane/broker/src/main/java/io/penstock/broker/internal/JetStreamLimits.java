@@ -1,5 +1,6 @@
 package io.penstock.broker.internal;
 
+import io.penstock.protocol.text.BoundStreams;
 import java.util.Map;
 
 /**
@@ -14,6 +15,7 @@ import java.util.Map;
  * @param regions where the account may store
  * @param archiveBytes the most that all streams may have in object storage, whatever their tier and replicas
  * @param freePlan whether the account pays nothing, so that its reservations do not count against the nodes
+ * @param bound the streams that take no message before they have their schemas
  */
 public record JetStreamLimits(
         long memoryBytes,
@@ -32,7 +34,8 @@ public record JetStreamLimits(
         Restriction restriction,
         OpenRegions regions,
         long archiveBytes,
-        boolean freePlan) {
+        boolean freePlan,
+        BoundStreams bound) {
 
     /** Without a minimum of replicas, and not managed. */
     public JetStreamLimits(
@@ -63,7 +66,8 @@ public record JetStreamLimits(
                 Restriction.NONE,
                 OpenRegions.ALL,
                 -1,
-                false);
+                false,
+                BoundStreams.NONE);
     }
 
     /** With one replica by default. */
@@ -102,24 +106,28 @@ public record JetStreamLimits(
 
     /** These limits with the settings that the control plane gives an account. */
     public JetStreamLimits withPolicy(int newMinReplicas, boolean newManaged) {
-        return with(newMinReplicas, newManaged, pooled, restriction, regions, archiveBytes, freePlan);
+        return with(newMinReplicas, newManaged, pooled, restriction, regions, archiveBytes, freePlan, bound);
     }
 
     /** These limits with the settings that follow from a tenant's plan. */
     public JetStreamLimits withPlan(boolean newPooled, Restriction newRestriction) {
-        return with(minReplicas, managed, newPooled, newRestriction, regions, archiveBytes, freePlan);
+        return with(minReplicas, managed, newPooled, newRestriction, regions, archiveBytes, freePlan, bound);
     }
 
     public JetStreamLimits withRegions(OpenRegions newRegions) {
-        return with(minReplicas, managed, pooled, restriction, newRegions, archiveBytes, freePlan);
+        return with(minReplicas, managed, pooled, restriction, newRegions, archiveBytes, freePlan, bound);
     }
 
     public JetStreamLimits withArchive(long newArchiveBytes) {
-        return with(minReplicas, managed, pooled, restriction, regions, newArchiveBytes, freePlan);
+        return with(minReplicas, managed, pooled, restriction, regions, newArchiveBytes, freePlan, bound);
     }
 
     public JetStreamLimits withFreePlan(boolean newFreePlan) {
-        return with(minReplicas, managed, pooled, restriction, regions, archiveBytes, newFreePlan);
+        return with(minReplicas, managed, pooled, restriction, regions, archiveBytes, newFreePlan, bound);
+    }
+
+    public JetStreamLimits withBound(BoundStreams newBound) {
+        return with(minReplicas, managed, pooled, restriction, regions, archiveBytes, freePlan, newBound);
     }
 
     private JetStreamLimits with(
@@ -129,7 +137,8 @@ public record JetStreamLimits(
             Restriction newRestriction,
             OpenRegions newRegions,
             long newArchiveBytes,
-            boolean newFreePlan) {
+            boolean newFreePlan,
+            BoundStreams newBound) {
         return new JetStreamLimits(
                 memoryBytes,
                 storageBytes,
@@ -147,6 +156,7 @@ public record JetStreamLimits(
                 newRestriction,
                 newRegions,
                 newArchiveBytes,
-                newFreePlan);
+                newFreePlan,
+                newBound);
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.broker.resolver;
 
+import io.penstock.protocol.text.BoundStreams;
 import io.penstock.broker.AccountLimits;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
@@ -106,6 +107,7 @@ final class ClaimsToAccount {
                 .withPolicy(replicas(claims, MIN_REPLICAS), isManaged(claims))
                 .withPlan(claims.tags().contains(POOLED), Restriction.of(claims.tags()))
                 .withFreePlan(claims.tags().contains(FREE_PLAN))
+                .withBound(BoundStreams.of(claims.tags()))
                 .withRegions(OpenRegions.of(claims.tags()))
                 .withArchive(archiveBytes(claims.tags()));
     }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.account;
 
+import io.penstock.protocol.text.BoundStreams;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.Outcome;
@@ -25,6 +26,7 @@ public final class AccountContext {
     private InternalClient client;
     private JetStreamLimits limits;
     private Restriction restriction = Restriction.NONE;
+    private BoundStreams bound = BoundStreams.NONE;
 
     public AccountContext(Accounts node, String name, LoopContext loop, Census census) {
         this.shared = node.get(name);
@@ -43,6 +45,7 @@ public final class AccountContext {
         }
         client = client == null ? access.client() : client;
         restriction = limits.restriction();
+        bound = limits.bound();
         quotas.limitsChanged();
     }
 
@@ -193,6 +196,11 @@ public final class AccountContext {
     /** Whether the account is under a legal hold, so that the passing of time removes nothing. */
     public boolean keepsData() {
         return restriction.keepsData();
+    }
+
+    /** Whether the name with this {@linkplain BoundStreams#hash hash} has bindings that reject messages. */
+    public boolean isBound(String nameHash) {
+        return bound.hashes().contains(nameHash);
     }
 
     public String name() {

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.stream;
 
+import io.penstock.protocol.text.BoundStreams;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient.StreamHandler;
 import io.penstock.broker.internal.MoveMark;
@@ -61,6 +62,8 @@ final class PublishPipeline {
     /** Null unless the stream has had schemas. */
     private SchemaGate gate;
 
+    private final String nameHash;
+
     /** The subjects that a promoted mirror has left to the stream; null while all that arrives may be stored. */
     private List<String> remainingSubjects;
 
@@ -78,6 +81,7 @@ final class PublishPipeline {
         this.quota = new StreamQuota(writer, () -> gate == null ? 0 : gate.waitingBytes());
         this.batches = new OpenBatches(writer, loop);
         this.fastBatches = new FastBatches(writer, loop);
+        this.nameHash = BoundStreams.hash(writer.machine().config().name());
         if (writer.machine().features().schemas().exists()) {
             schemasChanged();
         }
@@ -176,6 +180,9 @@ final class PublishPipeline {
     }
 
     private Progress checkSchema(PublishCommand command) {
+        if (writer.account().isBound(nameHash) && !writer.machine().features().schemas().exists()) {
+            command.refuse(SchemaGate.AWAITED);
+        }
         return gate == null || gate.passes(command) ? Progress.PASS : Progress.WAIT;
     }
 

@@ -1,5 +1,7 @@
 package io.penstock.jetstream.stream.schema;
 
+import io.penstock.protocol.jetstream.OwnError;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.loop.SchemaThreads;
@@ -16,6 +18,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * the stream's ingest, which bounds the queue. Owned by the loop, except for {@link #checkSlice}.
  */
 public final class SchemaGate {
+    /** For a new stream under a bound name. */
+    public static final ApiError AWAITED = OwnError.SCHEMA_UNAVAILABLE.of("schema check unavailable: the stream is new"
+            + " and has not got the schema bindings of its name yet; try again, or remove the bindings");
+
     /** Bounds the loop's turn that releases a slice. */
     private static final int MAX_SLICE_MESSAGES = 512;
 

@@ -7,6 +7,8 @@ import static io.penstock.jetstream.TestingSchemas.request;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
+import io.penstock.protocol.text.BoundStreams;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.Stored;
 import io.penstock.jetstream.TestingMessage;
@@ -56,6 +58,22 @@ class SchemaGateTest {
 
     private MemoryLedger.Share memory() {
         return node.hosts.accounts().get("A").memory();
+    }
+
+    @Test
+    void aStreamThatIsMadeAgainUnderABoundNameTakesNothingUnchecked() {
+        node.limits = node.limits.withBound(new BoundStreams(Set.of(BoundStreams.hash("S"))));
+        bound("");
+        node.api("STREAM.DELETE.S", "");
+        node.createStream("S", json("'subjects':['s.>']"));
+        node.createStream("OTHER", json("'subjects':['other']"));
+
+        assertThat(error(node.publish("s.a", "invalid"))).isEqualTo(19004);
+        assertThat(error(node.publish("other", "unbound"))).isZero();
+        set(integers(2));
+        assertThat(error(node.publish("s.a", "invalid"))).isEqualTo(19001);
+        assertThat(error(node.publish("s.a", "1"))).isZero();
+        assertThat(stored()).containsExactly("1");
     }
 
     @Test
