@@ -43,7 +43,7 @@ final class FeatureEntry {
         List<String> sendsAs = machine.consumers().stream().anyMatch(consumer -> QuietCopy.sends(consumer.config()))
                 ? Failover.names(machine.config())
                 : List.of();
-        Stream<ArchiveEntry> state = Stream.of(freezeState(machine.features(), info, sendsAs))
+        Stream<ArchiveEntry> state = Stream.of(freezeState(machine, info, sendsAs))
                 .map(body -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, body.get()));
         if (!name.equals(MqttStreams.QUEUE) || !name.equals(machine.config().name())) {
             return state;
@@ -62,11 +62,13 @@ final class FeatureEntry {
      *
      * @param names those of a stream whose consumers {@linkplain QuietCopy#sends send}; otherwise empty
      */
-    private static Supplier<byte[]> freezeState(FeatureState features, StreamStateInfo info, List<String> names) {
+    private static Supplier<byte[]> freezeState(StreamMachine machine, StreamStateInfo info, List<String> names) {
+        FeatureState features = machine.features();
+        boolean scheduling = machine.config().allowMsgSchedules() || !features.schedules().isEmpty();
         List<SourcePosition> positions = features.positions().all();
         long generation = features.schemas().generation();
         boolean unclaimed = features.has(StateKind.UNCLAIMED);
-        if (!unclaimed && positions.isEmpty() && features.schedules().isEmpty() && generation == 0 && names.isEmpty()) {
+        if (!unclaimed && positions.isEmpty() && !scheduling && generation == 0 && names.isEmpty()) {
             return () -> JetStreamJson.write(info);
         }
         Consumer<ByteWriter> schedules = features.schedules().freeze();
@@ -133,27 +135,34 @@ final class FeatureEntry {
                     Math.max(0, source.path("time").asLong()),
                     Archive.number(source, "stored_at")));
         }
-        ScheduleIndex schedules = into.features().schedules();
         try {
             ByteReader times = new ByteReader(
                     Base64.getDecoder().decode(own.path("schedules").asText()));
-            boolean stated = times.hasMore();
-            long listed = 0;
-            for (long left = stated ? times.varint() : 0; left > 0; left--) {
-                long sequence = times.varint();
-                // A mirror keeps the messages of cancelled schedules.
-                schedules.removeGone(listed + 1, sequence - 1, _ -> false);
-                listed = sequence;
-                long due = Math.max(ScheduleIndex.UNPLANNED, times.varint());
-                if (schedules.dueOf(sequence) != ScheduleIndex.ABSENT) {
-                    schedules.put(sequence, due);
-                }
-            }
-            if (stated) {
-                schedules.removeGone(listed + 1, Long.MAX_VALUE, _ -> false);
+            if (times.hasMore()) {
+                restoreSchedules(times, into.features().schedules());
             }
         } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
             throw new ArchiveException(ArchiveEntry.STATE + ": the times of the schedules cannot be read");
+        }
+    }
+
+    /** A mirror, also a promoted one, keeps the messages of cancelled schedules, so those that are not listed end. */
+    private static void restoreSchedules(ByteReader times, ScheduleIndex schedules) {
+        ScheduleIndex listed = new ScheduleIndex();
+        boolean fits = true;
+        for (long left = times.varint(); left > 0; left--) {
+            long sequence = times.varint();
+            long due = Math.max(ScheduleIndex.UNPLANNED, times.varint());
+            if (schedules.contains(sequence)) {
+                schedules.put(sequence, due);
+                listed.put(sequence, due);
+            } else {
+                // The archive was edited, so its sequences prove nothing.
+                fits = false;
+            }
+        }
+        if (fits) {
+            schedules.removeGone(0, Long.MAX_VALUE, listed::contains);
         }
     }
 }

@@ -130,6 +130,38 @@ class BackupTest {
         return send(beginRestore("'name':'S'"), backup);
     }
 
+    @Test
+    void aRestoreDoesNotReviveTheSchedulesThatAMirrorHasEnded() throws InterruptedException {
+        api("STREAM.DELETE.S", "");
+        api("STREAM.CREATE.O", "{'name':'O','subjects':['o.*'],'allow_msg_schedules':true}");
+        api("STREAM.CREATE.S", "{'name':'S','mirror':{'name':'O'}}");
+        byte[] schedule = TestingSimNode.headers("Nats-Schedule", "@every 1h", "Nats-Schedule-Target", "o.run");
+        for (String job : List.of("o.cancelled", "o.wanted")) {
+            server.client.publish(job, "answers", schedule, Headers.NONE);
+            next(answers);
+        }
+        awaitSchedules(2);
+        api("STREAM.PURGE.O", "{'filter':'o.cancelled'}");
+        awaitSchedules(1);
+        api("STREAM.DELETE.O", "");
+
+        byte[] backup = backUp("");
+        JsonNode restored = send(beginRestore("'name':'S','mirror':{'name':'O'}"), backup);
+        assertThat(restored.at("/state/messages").asInt()).isEqualTo(2);
+        assertThat(scheduled()).containsExactly("o.wanted");
+    }
+
+    private List<String> scheduled() throws InterruptedException {
+        return api("STREAM.SCHEDULES.S", "").path("schedules").findValuesAsText("subject");
+    }
+
+    private void awaitSchedules(int count) throws InterruptedException {
+        for (int left = 600; left > 0 && scheduled().size() != count; left--) {
+            assertThat(answers.poll(100, TimeUnit.MILLISECONDS)).isNull();
+        }
+        assertThat(scheduled()).hasSize(count);
+    }
+
     private void limit(long storage, long consumers) {
         server.accounts.accountEnabled(
                 "A", server.client, new JetStreamLimits(1, storage, -1, consumers, -1, -1, -1, false, Map.of()));
