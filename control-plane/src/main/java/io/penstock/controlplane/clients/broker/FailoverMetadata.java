@@ -21,8 +21,8 @@ public final class FailoverMetadata {
     /** On a side stream: the identity of the stream whose messages it keeps. */
     public static final String UNCOPIED_FROM = "penstock.uncopied_from";
 
-    /** On a side stream: the first sequence that the live stream may never have had. */
-    public static final String UNCOPIED_SEQ = "penstock.uncopied_seq";
+    /** On a side stream: the sequence up to which the standby had copied that stream. */
+    public static final String UNCOPIED_AFTER = "penstock.uncopied_after";
 
     private static final String FORMER_NAMES = "penstock.former_names";
     private static final String ORIGIN_PROMOTION = "penstock.origin_promotion";
@@ -55,7 +55,7 @@ public final class FailoverMetadata {
             "penstock.demoted",
             "penstock.superseded",
             UNCOPIED_FROM,
-            UNCOPIED_SEQ,
+            UNCOPIED_AFTER,
             BUCKET_STREAM);
 
     private FailoverMetadata() {}

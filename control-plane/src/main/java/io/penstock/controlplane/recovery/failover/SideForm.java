@@ -85,7 +85,8 @@ final class SideForm {
         if (uncopied.messages() == 0) {
             return withoutMirror(config);
         }
-        ObjectNode metadata = config.putObject("metadata").put(FailoverMetadata.UNCOPIED_SEQ, Long.toString(uncopied.firstSeq()));
+        ObjectNode metadata =
+                config.putObject("metadata").put(FailoverMetadata.UNCOPIED_AFTER, Long.toString(uncopied.copiedSeq()));
         if (!uncopied.identity().isEmpty()) {
             metadata.put(FailoverMetadata.UNCOPIED_FROM, uncopied.identity());
         }
@@ -165,10 +166,10 @@ final class SideForm {
 
     /** Whether it is a firing of a schedule that the standby had copied, and so has fired or cancelled itself. */
     static boolean isRepeatedFiring(RawMessage message, StreamInfo side, StreamInfo live) {
-        long uncopied = side.metadata().path(FailoverMetadata.UNCOPIED_SEQ).asLong();
+        long copied = side.metadata().path(FailoverMetadata.UNCOPIED_AFTER).asLong();
         // A stream without schedules has such headers from its sources, or from clients that pass a job on.
         return header(message, "Nats-Schedule-Sequence")
-                        .filter(sequence -> sequence.matches("[0-9]{1,18}") && Long.parseLong(sequence) < uncopied)
+                        .filter(sequence -> sequence.matches("[0-9]{1,18}") && Long.parseLong(sequence) <= copied)
                         .isPresent()
                 && header(message, "Nats-Scheduler").isPresent()
                 && live.config().path("allow_msg_schedules").asBoolean();

@@ -24,6 +24,7 @@ class UncopiedSearch {
         long messages = found.path("messages").asLong();
         return new Uncopied(
                 messages == 0 ? old.lastSeq() + 1 : found.path("first_seq").asLong(),
+                found.path("copied_seq").asLong(),
                 messages,
                 found.path("total").asLong(),
                 found.path("in_place").asBoolean(),

@@ -51,7 +51,13 @@ public class BindingQueue implements DueHandler {
     private final Map<String, CompletableFuture<Void>> waiting = new ConcurrentHashMap<>();
     private final Map<String, CompletableFuture<Void>> newest = new ConcurrentHashMap<>();
 
-    BindingQueue(Tenancy tenancy, Locator locator, BindingRows rows, BindingSync sync, BoundNames names, Background background) {
+    BindingQueue(
+            Tenancy tenancy,
+            Locator locator,
+            BindingRows rows,
+            BindingSync sync,
+            BoundNames names,
+            Background background) {
         this.names = names;
         this.tenancy = tenancy;
         this.locator = locator;

@@ -30,7 +30,10 @@ class BoundNames {
     void update(String orgId, String account) {
         tenancy.runAs(orgId, _ -> {
             sql.lock("bound names:" + account);
-            sql.first("select bound_tags from account where id = ?1 and state <> 'deleting'", row -> row.getString(1), account)
+            sql.first(
+                            "select bound_tags from account where id = ?1 and state <> 'deleting'",
+                            row -> row.getString(1),
+                            account)
                     .ifPresent(before -> {
                         String tags = tags(account, BoundStreams.of(List.of(before.split(","))));
                         if (!tags.equals(before)) {
@@ -46,7 +49,9 @@ class BoundNames {
         List<Name> rejecting = sql.list(
                 "select stream, state from schema_binding where account_id = ?1"
                         + " and strpos(bindings, '\"mode\":\"reject\"') > 0 order by standby, stream",
-                row -> new Name(BoundStreams.hash(row.getString(1)), !BindingState.valueOf(row.getString(2)).isUnsent()),
+                row -> new Name(
+                        BoundStreams.hash(row.getString(1)),
+                        !BindingState.valueOf(row.getString(2)).isUnsent()),
                 account);
         BoundStreams bound = new BoundStreams(rejecting.stream()
                 .filter(name -> name.sent() || before.hashes().contains(name.hash()))

@@ -119,8 +119,9 @@ class RepublishTest extends TenantWithBroker {
         store("s.run", "fired twice", Map.of("Nats-Scheduler", "s.a", "Nats-Schedule-Sequence", "6"));
         store("s.run", "fired once", Map.of("Nats-Scheduler", "s.b", "Nats-Schedule-Sequence", "7"));
         finishTheFailback();
-        configure("S", "allow_msg_schedules:true,placement:{cluster:'east'}");
-        JsonNode side = SideForm.config(SIDE, info("S"), info("S"), new Uncopied(7, 2, 0, false, ""));
+        configure("S", "allow_msg_schedules:true");
+        StreamInfo old = new StreamInfo(json("config:{name:'OLD'},cluster:{name:'east'}"));
+        JsonNode side = SideForm.config(SIDE, old, info("S"), new Uncopied(8, 6, 2, 0, false, ""));
         broker.config(account, SIDE).set("metadata", side.get("metadata"));
         begin();
         assertHas(run(), "state:'succeeded'");

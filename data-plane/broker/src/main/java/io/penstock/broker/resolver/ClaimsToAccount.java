@@ -1,6 +1,5 @@
 package io.penstock.broker.resolver;
 
-import io.penstock.protocol.text.BoundStreams;
 import io.penstock.broker.AccountLimits;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
@@ -31,6 +30,7 @@ import io.penstock.claims.WeightedMapping;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.text.BoundStreams;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.account;
 
-import io.penstock.protocol.text.BoundStreams;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.Outcome;
@@ -14,6 +13,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.text.BoundStreams;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 

@@ -64,7 +64,8 @@ final class FeatureEntry {
      */
     private static Supplier<byte[]> freezeState(StreamMachine machine, StreamStateInfo info, List<String> names) {
         FeatureState features = machine.features();
-        boolean scheduling = machine.config().allowMsgSchedules() || !features.schedules().isEmpty();
+        boolean scheduling =
+                machine.config().allowMsgSchedules() || !features.schedules().isEmpty();
         List<SourcePosition> positions = features.positions().all();
         long generation = features.schemas().generation();
         boolean unclaimed = features.has(StateKind.UNCLAIMED);

@@ -1,9 +1,9 @@
 package io.penstock.jetstream.schedule;
 
-import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.ScheduleRecord;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.schedule.TimeZones;

@@ -371,7 +371,15 @@ final class SourceLink {
             long copiedUntil = last.sequence() == 0 && last.time() > 0 ? last.time() : -1;
             CopiedBefore repeats = CopiedBefore.of(stream.machine(), source);
             session = new Session(
-                    requests, consumer, position, copiedUntil, repeats, new Trail(stream, source), earlier, budget, () -> loop.execute(work));
+                    requests,
+                    consumer,
+                    position,
+                    copiedUntil,
+                    repeats,
+                    new Trail(stream, source),
+                    earlier,
+                    budget,
+                    () -> loop.execute(work));
             if (silenceLimit == SILENT_TICKS || heardTicks > 0) {
                 originStall = null;
             }

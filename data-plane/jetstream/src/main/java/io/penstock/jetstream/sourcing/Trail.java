@@ -50,7 +50,9 @@ final class Trail {
         }
         String earlier = Headers.value(headers, HEADER);
         int external = fields[0].indexOf(':');
-        if (earlier == null && source.config().external() == null && (external < 0 || fields[0].startsWith(":C=", external))) {
+        if (earlier == null
+                && source.config().external() == null
+                && (external < 0 || fields[0].startsWith(":C=", external))) {
             return null;
         }
         String name = external < 0 ? fields[0] : fields[0].substring(0, external);

@@ -1,10 +1,10 @@
 package io.penstock.jetstream.state;
 
-import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.schedule.Timing;
 import io.penstock.storage.StoredMessage;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.protocol.text.BoundStreams;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient.StreamHandler;
 import io.penstock.broker.internal.MoveMark;
@@ -28,6 +27,7 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.text.BoundStreams;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -180,7 +180,8 @@ final class PublishPipeline {
     }
 
     private Progress checkSchema(PublishCommand command) {
-        if (writer.account().isBound(nameHash) && !writer.machine().features().schemas().exists()) {
+        if (writer.account().isBound(nameHash)
+                && !writer.machine().features().schemas().exists()) {
             command.refuse(SchemaGate.AWAITED);
         }
         return gate == null || gate.passes(command) ? Progress.PASS : Progress.WAIT;

@@ -68,6 +68,20 @@ class UncopiedTest extends TestingFailover {
     }
 
     @Test
+    void anUncopiedScheduleThatHasFiredLiesBehindTheCopiedSequence() {
+        mirrored("S", QUEUE + ",'allow_msg_schedules':true");
+        west.send("s.copied", "", "Nats-Schedule", "@every 1h", "Nats-Schedule-Target", "s.run");
+        settle();
+        failOver();
+        west.send("s.late", "", "Nats-Schedule", "@at 2020-01-01T00:00:00Z", "Nats-Schedule-Target", "s.run");
+        regions.run(SECOND);
+        regions.heal();
+
+        assertThat(messages(uncopied(""))).containsExactly(3L, 1L);
+        assertThat(uncopied("").get("copied_seq").asLong()).isEqualTo(1);
+    }
+
+    @Test
     void aPlannedPromotionLeavesNothing() {
         deadLetters(2);
         redrive("{'all':true}");

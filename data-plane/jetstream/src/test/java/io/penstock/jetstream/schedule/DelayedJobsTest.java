@@ -5,11 +5,11 @@ import static io.penstock.jetstream.Stored.json;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingSimCluster;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.protocol.jetstream.GoTime;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -31,7 +31,10 @@ class SourceCirclesTest {
     }
 
     private void stream(String name, String source) {
-        assertThat(node.create(name, "'subjects':['" + name + ".in'],'max_msgs':20,'discard':'new','sources':[" + source + "]")
+        assertThat(node.create(
+                                name,
+                                "'subjects':['" + name + ".in'],'max_msgs':20,'discard':'new','sources':[" + source
+                                        + "]")
                         .get("error"))
                 .isNull();
     }

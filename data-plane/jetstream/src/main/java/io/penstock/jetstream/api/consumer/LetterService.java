@@ -1,6 +1,5 @@
 package io.penstock.jetstream.api.consumer;
 
-import io.penstock.jetstream.sourcing.MirrorSchedules;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.api.request.Immediate;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
@@ -10,6 +9,7 @@ import io.penstock.jetstream.consumer.deadletter.ReceiverNotes;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.failover.FailoverService;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.sourcing.MirrorSchedules;
 import io.penstock.jetstream.sourcing.RemovalFeeds;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;

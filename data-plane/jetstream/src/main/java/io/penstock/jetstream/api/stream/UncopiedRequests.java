@@ -103,6 +103,7 @@ public final class UncopiedRequests {
                 .put("in_place", refusal == null)
                 .put("identity", stream.identity())
                 .put("last_seq", last)
+                .put("copied_seq", uncopied.copiedSequence())
                 .put("first_seq", first)
                 .put("messages", first == 0 ? 0 : store.pending(SubjectFilter.ALL, first, last, false));
         if (refusal != null) {

@@ -58,6 +58,11 @@ public final class Uncopied {
 
     /** The first stored message from {@code from} on that the successor never had, or 0. It never had the later ones either. */
     public long firstSequence(long from) {
+        return machine.store().nextSequence(SubjectFilter.ALL, Math.max(from, copiedSequence() + 1));
+    }
+
+    /** The sequence up to which the successor had the stream's state, or 0. */
+    public long copiedSequence() {
         StreamStore store = machine.store();
         // The cuts of an earlier release have no epochs, so only the times show that a rollback has reused a sequence.
         long uncopied = commonPast
@@ -65,7 +70,7 @@ public final class Uncopied {
                         Math.min(past.cut().last(), commonEnd.sequence()) + 1,
                         store.sequenceAt(past.cut().lastTime() + 1))
                 : 1;
-        return store.nextSequence(SubjectFilter.ALL, Math.max(from, uncopied));
+        return uncopied - 1;
     }
 
     public List<RedrivenJobs.OfConsumer> jobs() {

@@ -1,12 +1,12 @@
 package io.penstock.jetstream.stream.schema;
 
-import io.penstock.protocol.jetstream.OwnError;
-import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.SchemaStatus;
 import java.util.ArrayDeque;
 import java.util.Arrays;
