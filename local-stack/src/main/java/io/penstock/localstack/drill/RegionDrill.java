@@ -100,7 +100,7 @@ public final class RegionDrill {
             loseHome(kind);
         }
         timeline.say("Switching to " + away.name() + (kind == Kind.PLANNED ? ", planned" : ""));
-        act("switch", Map.of("planned", kind == Kind.PLANNED));
+        act("switch", kind == Kind.PLANNED ? Map.of("planned", true) : Map.of());
         keepFlowing(load, "after the switch");
         if (kind != Kind.PLANNED) {
             timeline.say("Bringing " + home.name() + " back");
