@@ -1,6 +1,6 @@
 import { seriousFindings } from '../support/axe.ts';
 import { nodesMayLog } from '../support/faults.ts';
-import { store } from '../support/nats.ts';
+import { nats, store } from '../support/nats.ts';
 import { addresses, region } from '../support/stack.ts';
 import { apiTenant, confirmByName, expect, type Tenant, test } from '../support/tenants.ts';
 
@@ -32,6 +32,11 @@ async function storeInAll(name: string, text: string): Promise<void> {
   for (const subject of Object.values(SUBJECTS)) await store(urlOf(name), who.creds, subject, text);
 }
 
+async function inWest(...args: string[]): Promise<void> {
+  const { code, output } = await nats(urlOf('west'), who.creds, ...args);
+  expect(code, output).toBe(0);
+}
+
 // A node logs this while the other region is down.
 test.beforeEach(() => nodesMayLog(/Error connecting to gateway/));
 
@@ -57,7 +62,7 @@ test('a promotion without its origin says how old its state is, and the lag foll
 
   region('kill', 'west');
   await storeInAll('east', 'left behind');
-  await store(urlOf('east'), who.creds, '$KV.settings.late', 'left behind');
+  for (const key of ['late', 'deleted']) await store(urlOf('east'), who.creds, `$KV.settings.${key}`, 'left behind');
   region('kill', 'east');
   region('start', 'west');
   await until('/streams', { missing_regions: ['east'] });
@@ -69,6 +74,8 @@ test('a promotion without its origin says how old its state is, and the lag foll
     });
   await storeInAll('west', 'later');
   await storeInAll('west', 'latest');
+  await inWest('kv', 'del', 'settings', 'deleted', '--force');
+  await inWest('request', '$JS.API.STREAM.PURGE.KV_settings', '{"filter":"$KV.settings.deleted"}');
   expect(await get('/streams/ORDERS_WEST')).toMatchObject({ state: { messages: '3', num_deleted: 0 } });
   expect(await get(AUTOSCALED)).toMatchObject({ lag_messages: '3' });
 
@@ -90,14 +97,14 @@ test('failing back is one action, keeps what only the old origin has, and leaves
   for (const stream of ['QUEUE', 'KV_settings'])
     expect(await post(`/streams/${stream}/actions/fail-back`)).toMatchObject({
       kept_from_seq: '2',
-      uncopied_messages: stream === 'QUEUE' ? '1' : '2',
+      uncopied_messages: stream === 'QUEUE' ? '1' : '3',
     });
   await expect(post('/streams/KV_settings/actions/fail-back')).rejects.toThrow(/state_conflict/);
   await until('/operations', { data: STREAMS.map(() => ({ kind: 'stream.fail_back', state: 'succeeded' })) });
 
   const { data } = await get<{ data: { name: string }[] }>('/streams');
   const sides = data.filter(({ name }) => name.startsWith('UNCOPIED_') && name !== LEFT_OVER);
-  expect(sides).toMatchObject(['2', '1', '1'].map((messages) => ({ state: { messages } })));
+  expect(sides).toMatchObject(['3', '1', '1'].map((messages) => ({ state: { messages } })));
   for (const { name } of sides) expect(await who.must('stream', 'get', name, '2')).toContain('left behind');
 
   await storeInAll('east', 'back');
@@ -121,10 +128,15 @@ test('what was kept aside is published again with one action', async () => {
   expect(await streamNames('UNCOPIED_QUEUE_')).toEqual([]);
 
   const bucket = await post<{ operation: { id: string } }>('/streams/KV_settings/actions/republish-uncopied');
-  await untilSucceeded(bucket.operation);
+  await expect
+    .poll(() => who.call('GET', `/operations/${bucket.operation.id}`))
+    .toMatchObject({
+      state: 'failed',
+      error: expect.stringMatching(/: 1\. .*settings\.deleted may have been deleted/),
+    });
   expect(await get('/kv/settings/entries/key')).toMatchObject({ value: 'back' });
   expect(await get('/kv/settings/entries/late')).toMatchObject({ value: 'left behind' });
-  expect(await streamNames('UNCOPIED_KV_settings_')).toEqual([]);
+  await expect(get('/kv/settings/entries/deleted')).rejects.toThrow(/not_found/);
 });
 
 test('a script of release 0.5 may delete the standby and mirror again', async () => {

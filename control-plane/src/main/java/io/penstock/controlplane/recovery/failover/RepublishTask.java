@@ -101,12 +101,14 @@ public class RepublishTask implements DueHandler {
         private long refused;
         private String reason = "";
         private SideJobs jobs = new SideJobs();
+        private SideResends resends = new SideResends();
         private SideObjects.Versions versions = new SideObjects.Versions();
 
         void begin(String nextSide) {
             side = nextSide;
             nextSeq = 1;
             jobs = new SideJobs();
+            resends = new SideResends();
             versions = new SideObjects.Versions();
         }
 
@@ -222,9 +224,16 @@ public class RepublishTask implements DueHandler {
             return false;
         }
         do {
-            Optional<JsonNode> next = jetStream.message(account, side.name(), FailbackPlan.next(progress.nextSeq));
+            Optional<RawMessage> next = jetStream
+                    .message(account, side.name(), FailbackPlan.next(progress.nextSeq))
+                    .map(RawMessage::of);
             if (next.isPresent()) {
-                move(task.orgId(), RawMessage.of(next.get()), live, publisher, progress);
+                while (progress.resends.readFor(next.get(), jetStream, live)) {
+                    if (!clock.instant().isBefore(end)) {
+                        return false;
+                    }
+                }
+                move(task.orgId(), next.get(), live, publisher, progress);
             } else if (!objects.purgeReplaced()) {
                 if (jetStream.stream(account, side.name()).messages() == 0) {
                     setup.remove(task.orgId(), account, side.name());
@@ -242,7 +251,7 @@ public class RepublishTask implements DueHandler {
             if (consumer.isPresent() && progress.jobs.redrive(jetStream, live, progress.side, consumer.get())) {
                 return;
             }
-            if (!isInSource(org, message, live)) {
+            if (!progress.resends.includes(message) && !isInSource(org, message, live)) {
                 publisher.accept(message);
             }
             ObjectNode removal = FailbackPlan.at(message.seq()).put("no_erase", true);

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.recovery.failover;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.broker.RawMessage;
@@ -100,6 +102,10 @@ final class SideValues {
         if (ended && !(isKey && held.isPresent())) {
             return;
         }
+        if (held.isEmpty() && mayHaveForgotten(message)) {
+            throw SideForm.refused(message.subject() + " may have been deleted since the promotion. "
+                    + "Publish it yourself if you want this value.");
+        }
         // A bucket's mirror must have a key's last revision, or an update after a read from it would always fail.
         Messaging.Outgoing out =
                 SideForm.republished(message, live, isKey ? FirstStored.NO_STREAM : SideForm.identityOfOrigin(side));
@@ -121,6 +127,16 @@ final class SideValues {
         left.filter(_ -> live.info().config().path("allow_msg_ttl").asBoolean())
                 .ifPresent(time -> out.headers().put(TTL, List.of(Long.toString(time.toSeconds() + 1))));
         store.accept(out);
+    }
+
+    /** Only the stream that served at the time knows of a purge, and that may be the standby by now. */
+    private boolean mayHaveForgotten(RawMessage message) {
+        JsonNode query = JsonNodeFactory.instance.objectNode().put("subject", message.subject());
+        return SideStreams.namesOf(live.info()).stream()
+                .flatMap(name ->
+                        JetStream.ifThere(() -> jetStream.call(live.account(), "STREAM.STATUS." + name, query))
+                                .stream())
+                .anyMatch(status -> status.path("forgotten_seq").asLong() >= message.seq());
     }
 
     /** Empty for a message that never expires. */

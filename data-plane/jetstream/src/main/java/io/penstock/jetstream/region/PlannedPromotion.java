@@ -53,6 +53,7 @@ final class PlannedPromotion {
     private static final String UNREACHABLE = "the origin can not be reached";
     private static final String BEHIND = "the mirror has not caught up in time";
     private static final String NO_HAND_OVER = "the origin does not hand over to this mirror";
+    private static final String TO_FORCE = "; promote with planned set to false to leave the rest behind";
 
     enum Mode {
         /** Promotes with what the mirror has, if it cannot get everything. */
@@ -130,11 +131,16 @@ final class PlannedPromotion {
         return origins.size() == 1 && others.inSync(origins.getFirst().region()) ? origins.getFirst() : null;
     }
 
-    /** For a dry run: refuses a planned promotion that would be aborted as things stand. */
-    static void checkPlan(PendingCall pending, StreamConfig mirror, OtherRegions others, StandbyStatus status) {
-        String fault = reachableOrigin(pending, mirror, others) == null ? UNREACHABLE : faultOf(status);
-        if (!fault.isEmpty()) {
+    /** For a dry run: refuses a promotion that would be aborted as things stand. */
+    static void checkPlan(
+            PendingCall pending, StreamConfig mirror, Mode mode, OtherRegions others, StandbyStatus status) {
+        boolean reachable = reachableOrigin(pending, mirror, others) != null;
+        String fault = reachable ? faultOf(status) : UNREACHABLE;
+        if (mode == Mode.PLANNED && !fault.isEmpty()) {
             throw aborted(fault);
+        }
+        if (mode == Mode.UNLESS_LOST && reachable && status != null && status.stopped()) {
+            throw aborted(fault + TO_FORCE);
         }
     }
 
@@ -343,10 +349,7 @@ final class PlannedPromotion {
             throw OwnError.PROMOTION_PENDING.raise("the promotion is not finished: " + why
                     + "; if the origin has decided, it stays stopped and the promotion completes by itself");
         } else {
-            throw aborted(
-                    mode == Mode.UNLESS_LOST
-                            ? why + "; promote with planned set to false to leave the rest behind"
-                            : why);
+            throw aborted(mode == Mode.UNLESS_LOST ? why + TO_FORCE : why);
         }
     }
 

@@ -309,8 +309,8 @@ final class RegionChanges {
         Function<StreamConfig, ApiCall> afterCut =
                 ofCut -> PromoteRequest.asUpdate(pending.call(), existing(pending, name), ofCut);
         Runnable proceed = () -> PlannedPromotion.status(pending, mirror, status -> {
-            if (planned && mirror.mirror() != null && DryRun.asked(pending.call())) {
-                PlannedPromotion.checkPlan(pending, mirror, others, status);
+            if (mirror.mirror() != null && DryRun.asked(pending.call())) {
+                PlannedPromotion.checkPlan(pending, mirror, asked, others, status);
             }
             update(pending, afterCut.apply(status == null ? null : status.promoted()), name, mode, afterCut);
         });

@@ -166,6 +166,9 @@ public final class MessageExpiry {
         stream.remove(message.sequence, subject, cause);
         if (leavesMarker && store.subject(subject) == null) {
             stream.storeMarker(subject, Math.min(markerTtl, GoTime.LONGEST_WAIT), now);
+        } else if (cause == Removal.Cause.DELETED) {
+            // Older values end by max_age too, but not by this message's TTL.
+            stream.forgotten().removedFrom(subject);
         }
     }
 

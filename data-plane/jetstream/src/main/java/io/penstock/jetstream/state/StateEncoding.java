@@ -117,6 +117,7 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
     }
 
     void decode(ByteReader in, boolean withMessages) {
+        messages.forgotten().all();
         consumers.decode(in);
         if (withMessages) {
             messages.lastMessageId(in.text());

@@ -173,7 +173,7 @@ public final class StreamMachine implements Checkpointed {
 
     /** The same when nothing below {@code from} matches; with {@code from} above 0, {@code keep} must be 0. */
     public long purge(SubjectFilter filter, long belowSequence, long keep, long from) {
-        return from == 0 ? purge(filter, belowSequence, keep) : messages.purgeRange(filter, from, belowSequence - 1);
+        return messages.purge(filter, belowSequence, keep, from);
     }
 
     /** Removes up to {@link #EXPIRED_PER_TICK} messages that have come to their end by {@code now}. */
@@ -532,8 +532,7 @@ public final class StreamMachine implements Checkpointed {
      * differs between replicas.
      */
     public long memoryBytes() {
-        long indexes =
-                store.memoryBytes() + dedupe.memoryBytes() + messages.removals().memoryBytes();
+        long indexes = store.memoryBytes() + dedupe.memoryBytes() + messages.removalBytes();
         return coreBytes() + indexes + features().memoryBytes();
     }
 

@@ -46,6 +46,7 @@ final class StreamMessages {
     private final LostSequences lost = new LostSequences();
 
     private final RemovalLogs removals = new RemovalLogs();
+    private final ForgottenSubjects forgotten;
     private final FeatureState features;
     private Map<String, Source> sources = Map.of();
 
@@ -72,6 +73,7 @@ final class StreamMessages {
         this.store = store;
         this.replicated = replicated;
         this.searches = searches;
+        this.forgotten = new ForgottenSubjects(store);
         this.features = new FeatureState(store, (subject, sequence) -> remove(sequence, subject, false));
     }
 
@@ -81,6 +83,7 @@ final class StreamMessages {
         }
         config = next;
         republished = next.republish() == null ? null : Outbox.source(next.republish());
+        forgotten.configure(next);
         sources = Source.allOf(next);
         transform = null;
         subjects = null;
@@ -197,6 +200,7 @@ final class StreamMessages {
         boolean held = remove(sequence, subject, cause);
         if (held) {
             features.deletions().add(config, cause, sequence, sequence, SubjectFilter.ALL);
+            forgotten.removedFrom(subject);
         }
         return held;
     }
@@ -276,6 +280,13 @@ final class StreamMessages {
         return purged;
     }
 
+    /** A purge at a client's request. Nothing below {@code from} matches; if that is above 0, {@code keep} must be 0. */
+    long purge(SubjectFilter filter, long belowSequence, long keep, long from) {
+        long purged = from == 0 ? purge(filter, belowSequence, keep) : purgeRange(filter, from, belowSequence - 1);
+        forgotten.purged(filter);
+        return purged;
+    }
+
     /** A purge without a filter counts as a limit, so that extra history survives a mistaken one. */
     private void notePurge(SubjectFilter filter, long from, long to) {
         if (!filter.isAll()) {
@@ -290,6 +301,7 @@ final class StreamMessages {
     /** Removes every message, before a roll-up message is stored: emptying a store costs its segments, not its messages. */
     void rollUpAll() {
         searches.finishAll();
+        forgotten.all();
         features.schedules().clear();
         if (store.purge(SubjectFilter.ALL, 0, 0) > 0) {
             features.forgetGone();
@@ -460,6 +472,15 @@ final class StreamMessages {
 
     RemovalLogs removals() {
         return removals;
+    }
+
+    ForgottenSubjects forgotten() {
+        return forgotten;
+    }
+
+    /** What only this replica remembers of removals. */
+    long removalBytes() {
+        return removals.memoryBytes() + forgotten.memoryBytes();
     }
 
     LostSequences lost() {

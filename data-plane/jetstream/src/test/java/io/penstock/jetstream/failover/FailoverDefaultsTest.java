@@ -8,8 +8,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingFailover;
+import io.penstock.jetstream.TestingSimNode;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.text.FirstStored;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +47,103 @@ class FailoverDefaultsTest extends TestingFailover {
 
         assertThat(error(east.api("STREAM.PROMOTE.M", ""))).isEqualTo(19030);
         east.ok("STREAM.PROMOTE.M", "{'planned':false}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"purged", "startsLater", "filtered"})
+    void anOrdinaryMirrorThatHasAllThatItWantsIsPromoted(String kind) {
+        west.stream("S", SUBJECTS);
+        publish(west, 1, 3);
+        if (kind.equals("purged")) {
+            west.ok("STREAM.PURGE.S", "");
+        }
+        String more = switch (kind) {
+            case "startsLater" -> ",'opt_start_time':'2100-01-01T00:00:00Z'";
+            case "filtered" -> ",'filter_subject':'s.b'";
+            default -> "";
+        };
+        east.stream("M", "'mirror':{'name':'S'" + more + "}");
+        settle();
+
+        east.ok("STREAM.PROMOTE.M", "");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'mirror':{'name':'S'}", "'mirror':{'name':'S'}," + FAILOVER})
+    void theMirrorOfAnOriginInTheTrashIsPromoted(String mirror) {
+        regions.limit(TestingSimNode.UNLIMITED.withPolicy(1, true));
+        west.stream("S", SUBJECTS);
+        east.stream("M", mirror);
+        publish(west, 1, 1);
+        settle();
+        String trash = "'metadata':{'penstock.deleted':'true','penstock.deletion_protection':'true'}";
+        assertThat(error(west.manage("STREAM.UPDATE.S", config("S", trash)))).isZero();
+        settle();
+
+        east.ok("STREAM.PROMOTE.M", "{'subjects':['s.>']}");
+        publish(east, 2, 2);
+        assertThat(payloads(eastRegion, "M")).containsExactly("1", "2");
+    }
+
+    @Test
+    void anOrdinaryMirrorOfARecreatedOriginIsPromotedToOtherSubjects() {
+        west.stream("S", SUBJECTS);
+        east.stream("M", "'mirror':{'name':'S'}");
+        publish(west, 1, 1);
+        settle();
+        west.ok("STREAM.DELETE.S", "");
+        west.stream("S", SUBJECTS);
+        publish(west, 2, 4);
+        settle();
+
+        east.ok("STREAM.UPDATE.M", config("M", "'subjects':['copied.>']"));
+        assertThat(payloads(eastRegion, "M")).containsExactly("1");
+    }
+
+    @Test
+    void aDryRunRefusesAStoppedStandbyWhileItsOriginAnswers() {
+        mirrored("S", "");
+        publish(west, 1, 1);
+        settle();
+        west.ok("STREAM.DELETE.S", "");
+        west.stream("S", SUBJECTS);
+        regions.run(40 * SECOND);
+
+        assertThat(error(east.manage("STREAM.CHECK_PROMOTE.M", ""))).isEqualTo(19030);
+        assertThat(error(east.api("STREAM.PROMOTE.M", ""))).isEqualTo(19030);
+        assertThat(error(east.manage("STREAM.CHECK_PROMOTE.M", "{'planned':false}")))
+                .isZero();
+        regions.cut(westRegion);
+        assertThat(error(east.manage("STREAM.CHECK_PROMOTE.M", ""))).isZero();
+    }
+
+    @Test
+    void aPromotedStreamKnowsWhichSubjectsItHasLostEveryTraceOf() {
+        mirrored("S", ",'max_msgs_per_subject':1,'allow_msg_ttl':true");
+        publish(west, 1, 1);
+        settle();
+        failOver();
+        publish(east, 2, 3);
+        east.send("s.expired", "", "Nats-TTL", "1");
+        east.send("s.purged", "");
+        east.ok("STREAM.PURGE.M", "{'filter':'s.purged'}");
+        settle();
+
+        long last = east.info("M").at("/state/last_seq").asLong();
+        assertThat(List.of("s.expired", "s.purged")).map(this::forgotten).containsOnly(last);
+        assertThat(List.of("s.a", "s.new")).map(this::forgotten).containsOnly(0L);
+
+        east.ok("STREAM.PURGE.M", "");
+        assertThat(forgotten("s.new")).isEqualTo(last);
+        eastRegion.restart();
+        settle();
+        assertThat(forgotten("s.new")).isEqualTo(last);
+    }
+
+    private long forgotten(String subject) {
+        return east.manage("STREAM.STATUS.M", "{'subject':'" + subject + "'}")
+                .get("forgotten_seq")
+                .asLong();
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.schedule.Scheduler;
 import io.penstock.jetstream.sourcing.SourceViews;
+import io.penstock.jetstream.state.ForgottenSubjects;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -38,14 +39,20 @@ public final class StatusRequests {
             @JsonProperty("after") long after,
             @JsonProperty("limit") int limit) {}
 
+    /** @param subject whose {@code forgotten_seq} the control plane asks for; null for none */
+    record StatusQuery(@JsonProperty("subject") String subject) {}
+
     private final JetStreamOptions options;
 
     public StatusRequests(JetStreamOptions options) {
         this.options = options;
     }
 
-    public void status(ApiCall call, String name) {
-        Calls.expectEmpty(call);
+    public void status(ApiCall call, String name) throws InvalidJsonException {
+        if (!call.trusted()) {
+            Calls.expectEmpty(call);
+        }
+        String subject = Calls.optional(call, StatusQuery.class, true).subject;
         StreamLeader stream = Calls.stream(call, name);
         List<SourceStatus> sources = SourceViews.statuses(stream);
         boolean mirror = stream.machine().config().mirror() != null;
@@ -62,6 +69,9 @@ public final class StatusRequests {
                 .put("producer_headers", true);
         if (stream.schemaGate() != null) {
             fields.set("schemas", JetStreamJson.tree(stream.schemaGate().status()));
+        }
+        if (subject != null) {
+            fields.put("forgotten_seq", ForgottenSubjects.sequenceOf(stream.machine(), Subjects.fromUtf8(subject)));
         }
         Responder.ok(call, ResponseTypes.STREAM_STATUS, fields);
     }
