@@ -121,7 +121,8 @@ func TestAccEveryOutsideChangeShowsInThePlan(t *testing.T) {
 					w.checkEdit(d, e)
 				}
 			}
-			if len(each.edits) > 0 && d.state != nil && d.state["password"] == nil {
+			// A superseded credential stays in the plan until it is rotated.
+			if len(each.edits) > 0 && d.state != nil && d.state["password"] == nil && d.state["superseded"] != true {
 				d.refresh()
 				w.checkSettled(d, "the edits")
 			}
