@@ -24,6 +24,7 @@ import io.quarkus.test.junit.TestProfile;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -315,6 +316,38 @@ class SchemaRegistryTest extends PlanTest {
                     "select set_config('app.org_id', '" + tenant.org() + "', false); select skip_schema_ids()");
         }
         assertVersion(registry.register("a", avro()), 2, 100_002);
+    }
+
+    @Test
+    void noIdIsGivenOutAgainAfterRestoresThatNobodyAnnounced() throws SQLException {
+        int last = registry.register("a", avro("a")).body().path("id").asInt();
+        assertThat(last).isOne();
+        for (String name : List.of("b", "c")) {
+            restoreAnEmptyRegistry();
+            int first = registry.register(name, avro(name)).body().path("id").asInt();
+            assertThat(first).isGreaterThan(last);
+            last = first + 1;
+            assertVersion(registry.register(name + "2", avro(name + "2")), 1, last);
+            // The clock passes the ids of this burst.
+            Instant passed = Instant.now().plusSeconds(2);
+            await(() -> Instant.now().isAfter(passed));
+        }
+    }
+
+    @Test
+    void idsAboveTheClockAreSkippedAfterARestoreToo() throws SQLException {
+        registry.register("a", avro("a"));
+        PostgresResource.force("update schema_registry set next_id = 2100000000, counted_in_life = 'earlier'"
+                + " where account_id = '" + tenant.account() + "'");
+        assertVersion(registry.register("b", avro("b")), 1, 2_100_100_000);
+    }
+
+    /** Writes the table of accounts anew, as the restore of a dump does. */
+    private void restoreAnEmptyRegistry() throws SQLException {
+        for (String table : List.of("schema_text", "schema_registry")) {
+            PostgresResource.force("delete from " + table + " where account_id = '" + tenant.account() + "'");
+        }
+        PostgresResource.force("vacuum full account");
     }
 
     @Test
