@@ -247,8 +247,8 @@ backup:
   # An existing ServiceAccount. Its role is used if the Secret has no S3 keys.
   serviceAccountName: ""
   # Only for `helm template`: renders the Job that restores the backup of this id, or `latest`, as the database's administrator.
-  # `connectors` is `start` when the original installation is gone, or `pause` for a trial.
-  restore: {name: "", connectors: "", databaseUser: postgres}
+  # `mode` is `take-over` when the original installation is gone, or `trial` while it runs on.
+  restore: {name: "", mode: "", databaseUser: postgres}
   resources:
     requests: {cpu: 250m, memory: 1Gi}
     limits: {memory: 1Gi}

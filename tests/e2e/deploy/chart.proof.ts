@@ -43,7 +43,7 @@ const ALL_OPTIONS = {
   },
   billing: { stripe: true, catalogConfigMap: 'plans' },
   connectors: { enabled: true, allowedNetworks: ['10.8.0.0/24'] },
-  backup: { location: '', claim: 'backups', restore: { name: 'latest' } },
+  backup: { location: '', claim: 'backups', restore: { name: 'latest', mode: 'trial' } },
   networkPolicy: {
     egress: { accountService: [{ ports: [{ port: 5432 }] }] },
     tenantsFrom: [{ ipBlock: { cidr: '192.0.2.0/24' } }],

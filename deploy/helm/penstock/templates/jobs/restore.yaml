@@ -1,7 +1,7 @@
 {{- with .Values.backup.restore.name }}
 {{- $arguments := concat (list "backup" "restore") (ternary list (list (printf "--backup=%s" .)) (eq . "latest")) }}
-{{- with $.Values.backup.restore.connectors }}
-{{- $arguments = append $arguments (printf "--%s-connectors" .) }}
+{{- with $.Values.backup.restore.mode }}
+{{- $arguments = append $arguments (printf "--%s" .) }}
 {{- end }}
 apiVersion: batch/v1
 kind: Job

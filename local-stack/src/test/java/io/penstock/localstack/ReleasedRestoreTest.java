@@ -7,6 +7,7 @@ import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ class ReleasedRestoreTest {
     static final List<String> WITH_BACKUPS = TestingStack.RELEASES.subList(1, TestingStack.RELEASES.size());
 
     private static final String PROMPT = "Start the services and the nodes now";
+    private static final String QUESTION = "Run this restore again with --take-over";
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
@@ -45,20 +47,42 @@ class ReleasedRestoreTest {
     }
 
     @Test
-    void aConnectorThatWouldStartStopsTheRestoreUntilTheOperatorChooses() throws Exception {
+    void aTrialReachesNoTenantAndNobodyMakesOneUnasked() throws Exception {
         var _ = unpack(WITH_BACKUPS.getLast());
         try (TestingStack running = new TestingStack(folder)) {
-            running.start(running.stack.service("postgres"));
-            AdminSettings.write(running.stack);
-            assertThat(restoreDatabases(running.stack)).contains(PROMPT);
-            running.execute("control_plane", "update control_plane.connector set paused = false");
-
-            assertThat(restoreDatabases(running.stack, "--start-connectors")).contains(PROMPT);
-            assertThat(restoreDatabases(running.stack))
-                    .contains("--pause-connectors")
+            Stack stack = running.stack;
+            running.start(stack.service("postgres"));
+            AdminSettings.write(stack);
+            assertThat(restoreDatabases(stack))
+                    .as("an alert channel")
+                    .contains(QUESTION)
                     .doesNotContain(PROMPT);
-            assertThat(restoreDatabases(running.stack, "--pause-connectors")).contains(PROMPT);
-            assertThat(restoreDatabases(running.stack)).as("no connector runs").contains(PROMPT);
+            assertThat(restoreDatabases(stack, "--keep-streams")).contains(PROMPT);
+            running.execute("control_plane", "update control_plane.notification_channel set enabled = false");
+            assertThat(restoreDatabases(stack)).as("nothing to choose").contains(PROMPT);
+            running.execute("control_plane", "update control_plane.connector set paused = false");
+            assertThat(restoreDatabases(stack))
+                    .as("a connector")
+                    .contains(QUESTION)
+                    .doesNotContain(PROMPT);
+
+            running.execute("control_plane", """
+                    update control_plane.notification_channel set enabled = true;
+                    insert into control_plane.queued_mail (source, recipient, subject, body) values ('o', 'a@example.com', 's', 'b')
+                    """);
+            assertThat(restoreDatabases(stack, "--trial")).contains(PROMPT);
+            running.execute("control_plane", """
+                    do $$ begin
+                      assert (select bool_and(paused) from control_plane.connector), 'a connector runs';
+                      assert not (select bool_or(enabled) from control_plane.notification_channel), 'a channel is on';
+                      assert (select count(due_at) = 0 from control_plane.queued_mail), 'a mail is due';
+                    end $$
+                    """);
+            assertThat(restoreDatabases(stack, "--take-over"))
+                    .contains("began with --trial")
+                    .doesNotContain(PROMPT);
+            assertThat(admin(stack, "create", "--to=" + released.resolve("backups")))
+                    .contains("restored with --trial");
         }
     }
 
@@ -76,13 +100,17 @@ class ReleasedRestoreTest {
 
     /** Returns the output of a restore that waits for no service. */
     private String restoreDatabases(Stack stack, String... options) throws Exception {
-        Path log = folder.resolve("restore.log");
-        Process restore = startRestore(stack, log, Stream.concat(Stream.of("--wait-minutes=0"), Stream.of(options)));
+        return admin(stack, restoreWith(Stream.concat(Stream.of("--wait-minutes=0"), Stream.of(options))));
+    }
+
+    private String admin(Stack stack, String... arguments) throws Exception {
+        Path log = folder.resolve("admin.log");
+        Process admin = start(stack, log, arguments);
         try {
-            assertThat(restore.waitFor(5, TimeUnit.MINUTES)).isTrue();
+            assertThat(admin.waitFor(5, TimeUnit.MINUTES)).isTrue();
             return Files.readString(log);
         } finally {
-            restore.destroyForcibly();
+            admin.destroyForcibly();
         }
     }
 
@@ -91,7 +119,7 @@ class ReleasedRestoreTest {
         running.start(stack.service("postgres"));
         AdminSettings.write(stack);
         Path log = folder.resolve("restore.log");
-        Process restore = startRestore(stack, log, Stream.empty());
+        Process restore = start(stack, log, restoreWith(Stream.of("--take-over")));
         try {
             TestingStack.await(
                     PROMPT, () -> !restore.isAlive() || Files.readString(log).contains(PROMPT));
@@ -108,20 +136,24 @@ class ReleasedRestoreTest {
         }
     }
 
-    private Process startRestore(Stack stack, Path log, Stream<String> options) throws IOException {
-        Stream<String> command = Stream.of(
+    private String[] restoreWith(Stream<String> options) {
+        Stream<String> restore = Stream.of(
+                "restore", "--from=" + released.resolve("backups"), "--wrapping-key=" + released.resolve("kek"));
+        return Stream.concat(restore, options).toArray(String[]::new);
+    }
+
+    private Process start(Stack stack, Path log, String... arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-jar",
                 TestingStack.CHECKOUT
                         .resolve("deploy/admin/target/penstock-admin.jar")
                         .toString(),
-                "backup",
-                "restore",
-                "--config=" + stack.home().adminSettings(),
-                "--from=" + released.resolve("backups"),
-                "--key-file=" + released.resolve("backup.key"),
-                "--wrapping-key=" + released.resolve("kek"));
-        return new ProcessBuilder(Stream.concat(command, options).toList())
+                "backup"));
+        command.addAll(List.of(arguments));
+        command.add("--config=" + stack.home().adminSettings());
+        command.add("--key-file=" + released.resolve("backup.key"));
+        return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

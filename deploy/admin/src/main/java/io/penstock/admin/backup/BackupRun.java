@@ -6,6 +6,7 @@ import io.penstock.admin.backup.archive.Manifest;
 import io.penstock.admin.backup.database.Database;
 import io.penstock.admin.backup.database.DatabaseBackup;
 import io.penstock.admin.backup.database.PostgresTools;
+import io.penstock.admin.backup.database.Trial;
 import io.penstock.admin.backup.service.Installation;
 import io.penstock.admin.backup.service.KeyFolder;
 import io.penstock.admin.backup.streams.Nodes;
@@ -63,6 +64,7 @@ final class BackupRun {
 
     private Manifest run(Context context) throws IOException {
         int keep = keep(settings);
+        Trial.refuseBackup(Database.all(settings).getFirst());
         Installation.Overview overview = installation.overview();
         if (overview.restoring()) {
             throw new AdminException("a restore is in progress; finish it first");

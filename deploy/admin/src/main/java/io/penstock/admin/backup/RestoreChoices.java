@@ -26,14 +26,15 @@ final class RestoreChoices {
     boolean keepMqtt;
 
     @Option(
-            names = "--start-connectors",
-            description = "Lets the tenants' connectors go on, because the original installation is gone.")
-    boolean startConnectors;
+            names = "--take-over",
+            description = "Lets connectors and alerts go on, because the original installation is gone.")
+    boolean takeOver;
 
     @Option(
-            names = "--pause-connectors",
-            description = "Pauses the tenants' connectors, as a trial beside the original installation needs.")
-    boolean pauseConnectors;
+            names = "--trial",
+            description =
+                    "Stops connectors, alerts, unsent mails and backups, because the original installation runs on.")
+    boolean trial;
 
     @Option(names = "--keep-keys", description = "Uses the key folder as it is, with its newer revocations.")
     boolean keepKeys;

@@ -7,6 +7,7 @@ import io.penstock.admin.backup.database.Database;
 import io.penstock.admin.backup.database.DatabaseRestore;
 import io.penstock.admin.backup.database.DatabaseRestore.Stage;
 import io.penstock.admin.backup.database.PostgresTools;
+import io.penstock.admin.backup.database.Trial;
 import io.penstock.admin.backup.service.Installation;
 import io.penstock.admin.backup.streams.NewerMqttStreams;
 import io.penstock.admin.backup.streams.Nodes;
@@ -83,10 +84,15 @@ final class RestoreRun {
         if (choices.keepMqtt && choices.replaceMqtt) {
             throw new AdminException("give either --keep-mqtt or --replace-mqtt");
         }
-        if (choices.startConnectors && choices.pauseConnectors) {
-            throw new AdminException("give either --start-connectors or --pause-connectors");
+        if (choices.takeOver && choices.trial) {
+            throw new AdminException("give either --take-over or --trial");
         }
         progress.say("Backup " + source.backup().id() + ": " + Context.summary(manifest));
+        if (!choices.trial && mayBeATrial()) {
+            // Only the restored database shows whether the choice matters, and that can be hours away.
+            progress.say(
+                    "Without --take-over or --trial, this stops later if tenants have connectors or alert channels.");
+        }
         manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
         if (!manifest.missing().isEmpty() && !choices.allowMissing) {
             throw new AdminException("backup " + source.backup().id()
@@ -112,12 +118,7 @@ final class RestoreRun {
         if (stage == Stage.NOT_STARTED) {
             databases.restore(/* holdAccounts= */ !choices.databasesOnly);
         }
-        // Nodes that kept their streams show that this is the installation itself, and no trial beside it.
-        if (choices.pauseConnectors) {
-            databases.connectors().pause();
-        } else if (!choices.startConnectors && !choices.databasesOnly) {
-            databases.connectors().requireNoneRunning();
-        }
+        settle(databases.trial());
         services.run();
         if (!choices.databasesOnly || stage != Stage.NOT_STARTED) {
             Installation.Overview overview = awaitNodes(installation);
@@ -129,6 +130,22 @@ final class RestoreRun {
         }
         databases.finish();
         progress.say("Backup " + source.backup().id() + " is restored.");
+    }
+
+    private void settle(Trial trial) {
+        if (choices.trial) {
+            trial.begin();
+            return;
+        }
+        trial.requireNotBegun();
+        if (mayBeATrial()) {
+            trial.requireNoDifference();
+        }
+    }
+
+    /** Nodes that kept their streams show that this is the installation itself. */
+    private boolean mayBeATrial() {
+        return !choices.takeOver && !choices.databasesOnly && !choices.keepStreams;
     }
 
     /** Answers the folder that the keys go into, if they are to be written. */

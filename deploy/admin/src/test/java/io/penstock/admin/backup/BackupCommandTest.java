@@ -195,7 +195,7 @@ class BackupCommandTest {
         Files.writeString(wrapping, "another\n" + KEY);
         assertThat(run(settings, "restore", "--allow-missing").output()).contains("pg_restore cannot be run");
         assertRefused("either --keep-mqtt or --replace-mqtt", "restore", "--keep-mqtt", "--replace-mqtt");
-        assertRefused("either --start-connectors or", "restore", "--start-connectors", "--pause-connectors");
+        assertRefused("either --take-over or --trial", "restore", "--take-over", "--trial");
     }
 
     @Test

@@ -161,8 +161,8 @@ public final class DatabaseRestore {
         }
     }
 
-    public RestoredConnectors connectors() {
-        return new RestoredConnectors(databases.get(Database.CONTROL_PLANE));
+    public Trial trial() {
+        return new Trial(databases.get(Database.ACCOUNT_SERVICE), databases.get(Database.CONTROL_PLANE));
     }
 
     public void markStreamsStarted() {
