@@ -63,7 +63,12 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--stream", split = ",", paramLabel = "NAME", description = "Move only these streams.")
     private List<String> only = new ArrayList<>();
 
-    @Option(names = "--skip", split = ",", paramLabel = "NAME", description = "Leave these streams at the origin.")
+    @Option(
+            names = "--skip",
+            split = ",",
+            paramLabel = "NAME",
+            description =
+                    "Leave these streams at the origin. Mirrors and sources among them stop at their origin's cut-over.")
     private List<String> skipped = new ArrayList<>();
 
     @Option(names = "--replicas", paramLabel = "N", description = "Replicas at the target. Default: as at the origin.")

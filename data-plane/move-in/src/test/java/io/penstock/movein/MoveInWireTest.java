@@ -497,7 +497,7 @@ class MoveInWireTest {
                             "The account allows 9.8 KiB of storage and would need 19.5 KiB");
         }
         target.api("STREAM.UPDATE.TAKEN", json("{'name':'TAKEN','subjects':['other']}"));
-        assertThat(succeed("--dry-run", "--stream=WIDE", "--ignore-limits"))
+        assertThat(succeed("--dry-run", "--stream=WIDE", "--skip=COPY", "--ignore-limits"))
                 .contains("mirror, then cut over", "Not kept:", "No obstacles. Nothing was changed.");
         target.api("STREAM.UPDATE.TAKEN", json("{'name':'TAKEN','subjects':['shop.eu']}"));
 

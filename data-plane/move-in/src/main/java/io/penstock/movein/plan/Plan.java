@@ -52,6 +52,9 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
         Set<String> unknown = new TreeSet<>(choice.only);
         unknown.addAll(choice.skipped);
         all.forEach(move -> unknown.remove(move.name()));
+        unknown.removeIf(name -> !choice.only.contains(name)
+                && there.containsKey(name)
+                && all.stream().anyMatch(move -> StreamConfigs.copies(there.get(name), move.name(), true)));
         unknown.forEach(name -> plan.obstacles.add("The origin has no stream " + name
                 + ". Names are case-sensitive, and buckets are named KV_<bucket> and OBJ_<bucket>."));
         all.forEach(move -> plan.checkSubjects(move, choice.includes(move.name()), target));
@@ -62,7 +65,7 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
             if (move.awaitsCutOver()) {
                 plan.checkSettings(move, origin, target);
                 plan.checkConsumers(move, origin);
-                plan.checkCopies(move, origin, target);
+                plan.checkCopies(move, origin, target, choice);
             }
         }
         List<String> shortages = AccountRoom.shortages(plan.moves, target, 1);
@@ -205,15 +208,23 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
     }
 
     /** The streams that copy this one from the origin. The origin does not list the consumers of all of them. */
-    private void checkCopies(StreamMove move, Side origin, Side target) {
+    private void checkCopies(StreamMove move, Side origin, Side target, Choice choice) {
         Stream.concat(
                         origin.streams().stream().filter(other -> StreamConfigs.copies(other, move.name(), false)),
                         target.streams().stream()
                                 .filter(other -> StreamConfigs.copies(other, move.name(), true))
                                 .filter(other -> !Marks.isCopyOf(other, move.origin())))
-                .forEach(other ->
-                        notes.add("%s: %s copies it from the origin, and gets no new messages after the cut-over."
-                                .formatted(move.name(), StreamConfigs.name(other))));
+                .map(StreamConfigs::name)
+                .forEach(copy -> {
+                    String fact = "%s: %s copies it from the origin, and gets no new messages after the cut-over."
+                            .formatted(move.name(), copy);
+                    if (choice.skipped.contains(copy) || move.isWithoutWrites()) {
+                        notes.add(fact);
+                    } else {
+                        obstacles.add(fact + " Remove that mirror or source, or give it up with --skip " + copy
+                                + ". Create it again at the target after the move.");
+                    }
+                });
     }
 
     private void checkConsumers(StreamMove move, Side origin) {

@@ -299,12 +299,18 @@ class PlanTest {
     }
 
     @Test
-    void namesTheStreamsOnBothSidesThatCopyAMovedOne() {
+    void aStreamThatCopiesAMovedOneIsAnObstacleUntilItIsSkipped() {
         Side origin = side("2.15.3", "{}", stream("S", "'num_replicas':1"), stream("M", "'mirror':{'name':'S'}"));
         Side target = side("2.15.0", "{}", stream("T", "'sources':[{'name':'S','external':{'api':'$JS.old.API'}}]"));
 
         assertThat(Plan.of(origin, target, new Plan.Choice(Set.of("S"), Set.of(), 0, false))
-                        .notes())
+                        .obstacles())
+                .satisfiesExactly(
+                        text -> assertThat(text).contains("S: M copies it from the origin", "--skip M"),
+                        text -> assertThat(text).contains("S: T copies it from the origin", "--skip T"));
+        Plan skipping = Plan.of(origin, target, new Plan.Choice(Set.of(), Set.of("M", "T"), 0, false));
+        assertThat(skipping.obstacles()).isEmpty();
+        assertThat(skipping.notes())
                 .satisfiesExactly(
                         note -> assertThat(note).startsWith("S: M copies it from the origin"),
                         note -> assertThat(note).startsWith("S: T copies it from the origin"));
