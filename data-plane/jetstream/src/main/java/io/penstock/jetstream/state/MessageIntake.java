@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.header.AddedHeaders;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.header.PublishHeaders;
@@ -14,6 +15,7 @@ import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** How messages come into a stream: checks, message ids, retention, lifetimes. Owned by the group's loop. */
@@ -83,7 +85,9 @@ final class MessageIntake {
         String subject = transformed(publishedSubject, sequence);
         result.subject = subject;
         readHeaders(bytes, headersOffset, headersLength, legacy);
-        ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength, now);
+        byte[] fitted = fitHeaders(bytes, headersOffset, headersLength, payloadLength);
+        int storedHeaders = fitted == null ? headersLength : fitted.length;
+        ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, storedHeaders, payloadLength, now);
         if (refused == null && isDuplicate(now, result)) {
             return;
         }
@@ -95,7 +99,19 @@ final class MessageIntake {
             return;
         }
         message.of(bytes, headersOffset, headersLength, payloadOffset, payloadLength);
+        if (fitted != null) {
+            message.of(fitted, message.copyPayload());
+            headers.findRequestInfo(message.array, 0, fitted.length);
+        }
         storeWithinLimits(sequence, now, subject, result);
+    }
+
+    /** Null unless an MQTT message fits only without its id, which is then remembered but not stored. */
+    private byte[] fitHeaders(byte[] bytes, int offset, int length, int payloadLength) {
+        long room = (long) stream.config().maxMsgSize() - payloadLength;
+        return room >= 0 && length > room && stream.safeRules()
+                ? AddedHeaders.withoutAll(Arrays.copyOfRange(bytes, offset, offset + length), room)
+                : null;
     }
 
     /**
@@ -137,6 +153,8 @@ final class MessageIntake {
         int headersLength = payloadOffset - headersOffset;
         int payloadLength = record.length - payloadOffset;
         readHeaders(record, headersOffset, headersLength, false);
+        byte[] fitted = fitHeaders(record, headersOffset, headersLength, payloadLength);
+        headersLength = fitted == null ? headersLength : fitted.length;
         ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength, now);
         result.duplicate = refused == null
                 && headers.messageId != null

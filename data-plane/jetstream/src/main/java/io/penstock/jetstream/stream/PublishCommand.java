@@ -17,12 +17,12 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.counter.Counter;
+import io.penstock.jetstream.state.header.AddedHeaders;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.ProducerPart;
 import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.source.Failover;
-import io.penstock.jetstream.stream.mqtt.AddedHeaders;
 import io.penstock.jetstream.stream.resend.NumberedRequests;
 import io.penstock.jetstream.stream.schema.GatedPublish;
 import io.penstock.protocol.binary.ByteWriter;
@@ -218,7 +218,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         byte[] headers = Messages.headers(message);
         return ObjectDescription.isChunk(message.subject())
                 ? Uploads.withoutDigest(headers)
-                : AddedHeaders.trim(headers, room);
+                : AddedHeaders.withoutFlags(headers, room);
     }
 
     /** Counts the refusal of an MQTT message for which no connection waits. Any thread. */

@@ -132,6 +132,24 @@ class MqttWillsTest {
     }
 
     @Test
+    void aResendIsStoredOnceAlsoIfItsIdDoesNotFit() {
+        createStream(",'max_msg_size':100");
+        String full = "x".repeat(100);
+        String[] added = {MqttHeaders.QOS, "2", "Nats-Msg-Id", "mqtt-1-1"};
+        assertThat(node.publish("s.a", full, added).path("seq").asInt()).isOne();
+        node.checkpoint();
+        node.crash();
+
+        assertThat(node.publish("s.a", full, added).path("duplicate").asBoolean())
+                .isTrue();
+
+        assertThat(node.payloads("S")).containsExactly(full);
+        assertThat(node.stream("S").machine().store().load(1).headers()).isEmpty();
+        assertThat(node.publish("s.a", full, "Nats-Msg-Id", "mqtt-1-2").has("error"))
+                .isTrue();
+    }
+
+    @Test
     void aStreamCountsTheMqttMessagesThatItRefusesUnheard() {
         createStream(",'max_msg_size':100,'max_msgs':1,'discard':'new'");
         String large = "x".repeat(200);

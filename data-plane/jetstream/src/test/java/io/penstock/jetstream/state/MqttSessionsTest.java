@@ -93,8 +93,25 @@ class MqttSessionsTest {
             assertThat(queue.subscribe(session, "t/" + i)).isInstanceOf(MqttOutcome.Changed.class);
         }
         assertThat(queue.subscribe(session, "more")).isEqualTo(Status.LIMIT);
-        assertThat(queue.subscribe(session, "t/1")).isEqualTo(new MqttOutcome.Changed(0));
+        assertThat(queue.subscribe(session, "t/1")).isEqualTo(new MqttOutcome.Changed(1));
         assertThat(queue.apply(queue.connect("c", true, 0, -1))).isInstanceOf(MqttOutcome.Attached.class);
+    }
+
+    @Test
+    void aRepeatedChangeOfSubscriptionsSaysWhereItTookEffect() {
+        MqttSessionState session = queue.attach("c", "a");
+        queue.publish(session, 1, 0);
+        MqttOutcome subscribed = queue.subscribe(session, "a", "#");
+        queue.publish(session, 2, 0);
+        assertThat(queue.subscribe(session, "a", "#")).isEqualTo(subscribed).isEqualTo(new MqttOutcome.Changed(2));
+
+        MqttRecord removal = new MqttRecord.Change(session.id(), session.epoch(), List.of(), List.of("a"), 0);
+        MqttOutcome removed = queue.apply(removal);
+        queue.publish(session, 3, 0);
+        assertThat(queue.apply(removal)).isEqualTo(removed).isEqualTo(new MqttOutcome.Changed(3));
+
+        queue.apply(new MqttRecord.Drained(session.id(), session.epoch(), 3));
+        assertThat(queue.apply(removal)).isEqualTo(new MqttOutcome.Changed(4));
     }
 
     @Test

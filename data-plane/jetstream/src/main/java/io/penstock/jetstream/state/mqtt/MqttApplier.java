@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /** Applies one {@link MqttRecord} to a queue's sessions, at the record's time. */
 public final class MqttApplier {
@@ -225,7 +228,7 @@ public final class MqttApplier {
         }
         record.removed().forEach(next::remove);
         if (next.equals(before)) {
-            return new MqttOutcome.Changed(0);
+            return new MqttOutcome.Changed(repeatedFrom(session, record, next));
         }
         boolean compares = (long) record.removed().size() * next.size() <= MAX_COMPARED_PAIRS;
         List<MqttSubscription> ended = new ArrayList<>(session.ended());
@@ -238,6 +241,24 @@ public final class MqttApplier {
         return fits && replace(session, next, ended, record.maxSessions())
                 ? new MqttOutcome.Changed(last + 1)
                 : Status.LIMIT;
+    }
+
+    /**
+     * Where a change took effect that a link repeats. A removal that has left no trace counts from now, so a subscription at
+     * QoS 0 that overlaps it may miss a message, but gets none twice.
+     */
+    private long repeatedFrom(MqttSessionState session, MqttRecord.Change record, Map<String, MqttSubscription> held) {
+        Set<String> removed = Set.copyOf(record.removed());
+        return LongStream.concat(
+                        record.added().stream()
+                                .map(each -> held.get(each.filter()))
+                                .filter(Objects::nonNull)
+                                .mapToLong(MqttSubscription::start),
+                        session.ended().stream()
+                                .filter(each -> removed.contains(each.filter()))
+                                .mapToLong(each -> each.end() + 1))
+                .max()
+                .orElse(table.lastSequence() + 1);
     }
 
     /** The connection has skipped the live copies of the waiting messages, and may still subscribe to their topics. */

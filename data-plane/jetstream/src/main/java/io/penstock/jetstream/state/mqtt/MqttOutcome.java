@@ -19,7 +19,7 @@ public sealed interface MqttOutcome {
 
     record Attached(MqttSessionState session) implements MqttOutcome {}
 
-    /** @param from the first sequence to which the new subscriptions apply; 0 if they equal the old, as in a repeat */
+    /** @param from the first sequence to which the new subscriptions apply, also in a repeat */
     record Changed(long from) implements MqttOutcome {}
 
     /** @param session as it was last; its owner has to be closed */
