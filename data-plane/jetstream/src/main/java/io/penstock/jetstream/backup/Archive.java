@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.state.RestoredStream;
+import io.penstock.jetstream.state.feature.FinishedJobs;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -112,6 +113,7 @@ final class Archive {
                 consumer(reader.nextConsumer(), into, quiet ? rules.compose(QuietCopy::of) : rules, limit);
                 checkSize(into);
             }
+            FinishedJobs finished = FeatureEntry.finishedJobs(state);
             long stated = lastSequence;
             long[] before = {firstSequence - 1};
             long most = config.maxMsgSize() >= 0 ? config.maxMsgSize() : Long.MAX_VALUE;
@@ -123,6 +125,9 @@ final class Archive {
                 message(m, most);
                 before[0] = m.sequence();
                 into.message(m.sequence(), m.timestampNanos(), m.name(), Arrays.copyOf(m.body(), m.headersLength()));
+                if (finished.contains(m.sequence())) {
+                    into.finishedJob(m.sequence());
+                }
                 bytes += size.of(m.name().length(), m.headersLength(), m.body().length - m.headersLength());
                 messages++;
                 checkSize(into);
@@ -252,8 +257,16 @@ final class Archive {
             return;
         }
         try {
-            rules.apply(entry.config())
-                    .ifPresent(config -> into.consumer(entry.name(), config, entry.progress(), lastSequence, limit));
+            rules.apply(entry.config()).ifPresent(config -> {
+                into.consumer(config.name(), config, entry.progress(), lastSequence, limit);
+                if (entry.exact() != null) {
+                    into.lookBack(
+                            config.name(),
+                            entry.exact().progress(),
+                            entry.exact().earlier(),
+                            lastSequence);
+                }
+            });
         } catch (JsException | IllegalArgumentException e) {
             throw new ArchiveException("consumer " + entry.name() + ": " + e.getMessage());
         }

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetter;
+import io.penstock.jetstream.state.consumer.EarlierJobs;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.jetstream.state.index.LayoutBound;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -23,8 +25,13 @@ import java.util.TreeMap;
 /**
  * A consumer in an archive: its configuration and how far it has come, in the words of nats-server. What only this server
  * keeps stands in a field of its own, which others pass over.
+ *
+ * @param exact null unless {@code progress} is {@linkplain ConsumerState#portable set back} for those others
  */
-record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progress) {
+record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progress, Exact exact) {
+    record Exact(ConsumerProgress progress, EarlierJobs earlier) {}
+
+    private static final String EXACT = "exact";
     private static final int MOST_NAME = 255;
     private static final String OURS = "penstock";
     private static final String CONSUMER = "consumer_seq";
@@ -38,11 +45,22 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
     private static final String REDRIVEN = "redriven";
 
     static ArchiveEntry write(ConsumerState consumer, long now) {
-        ConsumerProgress progress = consumer.portable().progress();
         ObjectNode node = JetStreamJson.object();
         ConsumerConfig named =
                 consumer.config().toBuilder().name(consumer.name()).build();
         node.set("config", JetStreamJson.tree(named));
+        writeProgress(node, consumer.portable().progress());
+        EarlierJobs earlier = consumer.earlierJobs();
+        if (earlier != null) {
+            ObjectNode exact = node.withObjectProperty(OURS).putObject(EXACT).put("next", earlier.next());
+            earlier.patterns().forEach(exact.putArray("reached")::add);
+            writeProgress(exact, consumer.progress());
+        }
+        String name = ArchiveEntry.CONSUMERS + Subjects.fromUtf8(consumer.name());
+        return new ArchiveEntry(name, now, 0, 0, JetStreamJson.write(node));
+    }
+
+    private static void writeProgress(ObjectNode node, ConsumerProgress progress) {
         ObjectNode state = node.putObject("state");
         state.putObject(DELIVERED).put(CONSUMER, progress.deliveredConsumer()).put(STREAM, progress.deliveredStream());
         state.putObject(ACK_FLOOR).put(CONSUMER, progress.floorConsumer()).put(STREAM, progress.floorStream());
@@ -70,8 +88,6 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
         if (!ours.isEmpty()) {
             node.set(OURS, ours);
         }
-        String name = ArchiveEntry.CONSUMERS + Subjects.fromUtf8(consumer.name());
-        return new ArchiveEntry(name, now, 0, 0, JetStreamJson.write(node));
     }
 
     /** To other servers, held messages and waiting dead letters are pending ones. */
@@ -135,11 +151,35 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
             if (!node.path("config").isObject() || !node.path("state").isObject()) {
                 throw new ArchiveException("consumer " + name + " has no configuration or no state");
             }
+            ConsumerConfig config = config(name, node.get("config"));
             return new ConsumerEntry(
-                    name, config(name, node.get("config")), progress(node.get("state"), node.path(OURS)));
+                    name,
+                    config,
+                    progress(node.get("state"), node.path(OURS)),
+                    exact(node.path(OURS).path(EXACT)));
         } catch (InvalidJsonException | IllegalArgumentException e) {
             throw new ArchiveException("consumer " + name + " cannot be read: " + e.getMessage());
         }
+    }
+
+    private static Exact exact(JsonNode exact) {
+        if (!exact.isObject()) {
+            return null;
+        }
+        List<String> reached =
+                exact.path("reached").valueStream().map(JsonNode::asText).toList();
+        if (!reached.stream().allMatch(Subjects::isValidPattern)) {
+            throw new IllegalArgumentException("its former filters are invalid");
+        }
+        if (new LayoutBound().admit(Set.of(), reached) == null) {
+            // They would cost too much to match, so the consumer stays set back.
+            return null;
+        }
+        return new Exact(
+                progress(exact.path("state"), exact.path(OURS)),
+                new EarlierJobs(
+                        EarlierJobs.filterOf(reached),
+                        Math.max(1, exact.path("next").asLong())));
     }
 
     /** The name of a consumer from its wire bytes. */

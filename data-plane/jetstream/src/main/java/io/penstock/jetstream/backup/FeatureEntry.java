@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.state.FeatureState;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.feature.FinishedJobs;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.Failover;
@@ -24,12 +25,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A stream's optional state in a backup. Source positions, schedule times and schemas are in a field of
+ * A stream's optional state in a backup. Source positions, schedule times, schemas and finished jobs are in a field of
  * {@code state.json} that other servers ignore. Without it a restore takes the first two from the headers of the
  * messages that are left. The sessions of an MQTT queue follow as an entry of their own.
  */
 final class FeatureEntry {
     private static final String FIELD = "penstock";
+    private static final String FINISHED = "finished_jobs";
     private static final int MAX_IDENTITY_CHARS = 64;
 
     private FeatureEntry() {}
@@ -69,7 +71,14 @@ final class FeatureEntry {
         List<SourcePosition> positions = features.positions().all();
         long generation = features.schemas().generation();
         boolean unclaimed = features.has(StateKind.UNCLAIMED);
-        if (!unclaimed && positions.isEmpty() && !scheduling && generation == 0 && names.isEmpty()) {
+        Consumer<ByteWriter> finished =
+                features.has(StateKind.FINISHED_JOBS) ? features.finishedJobs().freeze() : null;
+        if (!unclaimed
+                && finished == null
+                && positions.isEmpty()
+                && !scheduling
+                && generation == 0
+                && names.isEmpty()) {
             return () -> JetStreamJson.write(info);
         }
         Consumer<ByteWriter> schedules = features.schedules().freeze();
@@ -79,9 +88,10 @@ final class FeatureEntry {
             ObjectNode own = state.putObject(FIELD);
             ArrayNode sources = own.putArray("sources");
             positions.forEach(position -> sources.add(JetStreamJson.tree(position)));
-            ByteWriter times = new ByteWriter(1024);
-            schedules.accept(times);
-            own.put("schedules", Base64.getEncoder().encodeToString(times.toBytes()));
+            own.put("schedules", base64(schedules));
+            if (finished != null) {
+                own.put(FINISHED, base64(finished));
+            }
             names.forEach(name -> own.withArrayProperty("names").add(name));
             if (unclaimed) {
                 own.put("unclaimed", true);
@@ -94,6 +104,26 @@ final class FeatureEntry {
             }
             return JetStreamJson.write(state);
         };
+    }
+
+    private static String base64(Consumer<ByteWriter> frozen) {
+        ByteWriter out = new ByteWriter(1024);
+        frozen.accept(out);
+        return Base64.getEncoder().encodeToString(out.toBytes());
+    }
+
+    /** The finished jobs that {@code state.json} lists. */
+    static FinishedJobs finishedJobs(JsonNode state) throws ArchiveException {
+        FinishedJobs jobs = new FinishedJobs();
+        JsonNode listed = state.path(FIELD).path(FINISHED);
+        try {
+            if (!listed.isMissingNode()) {
+                jobs.decode(new ByteReader(Base64.getDecoder().decode(listed.asText())));
+            }
+            return jobs;
+        } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
+            throw new ArchiveException(ArchiveEntry.STATE + ": the finished jobs cannot be read");
+        }
     }
 
     private static void restoreSchemas(JsonNode schemas, RestoredStream into) throws ArchiveException {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.Resources;
@@ -208,6 +209,8 @@ final class RestoreRun {
     private byte[] verify(Archive archive, StreamConfig config) throws IOException, InterruptedException {
         RestoredStream rest =
                 new RestoredStream(account.name(), config, control.loop().now());
+        rest.safeRules(
+                onLoop(group.loopContext(), done -> done.complete(group.supports(ClusterFeature.SAFE_DEFAULTS))));
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
         byte[] end = archive.end(rest, config);
         if (end.length > StreamCopy.MAX_REST_BYTES) {

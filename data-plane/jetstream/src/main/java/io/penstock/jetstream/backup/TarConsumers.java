@@ -82,7 +82,7 @@ final class TarConsumers {
             throw new ArchiveException("a consumer has no configuration or no state");
         }
         List<ConsumerEntry> all = new ArrayList<>();
-        configs.forEach((name, config) -> all.add(new ConsumerEntry(name, config, states.get(name))));
+        configs.forEach((name, config) -> all.add(new ConsumerEntry(name, config, states.get(name), null)));
         return all;
     }
 

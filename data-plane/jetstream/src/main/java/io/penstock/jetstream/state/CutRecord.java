@@ -163,7 +163,7 @@ public final class CutRecord {
                 OldCuts.keep(standby, operation, stream.store().state().lastSequence());
             case PART -> result = ApplyResult.Status.found(addPart(stream, in));
             case OldCuts.COMMIT, OldCuts.COMMIT_V2, COMMIT_V3 ->
-                result = ApplyResult.Status.found(applyCommit(stream, operation, in));
+                result = ApplyResult.Status.found(applyCommit(stream, operation, now, in));
             case TRIM -> new CutRemovals(stream).trim(in.bool() ? now : 0);
             default -> throw new IllegalStateException("cut record of a newer version");
         }
@@ -201,6 +201,7 @@ public final class CutRecord {
             return ApplyResult.Status.ABSENT;
         }
         MessageBytes message = new MessageBytes();
+        StagedEndings endings = new StagedEndings(stream);
         int taken = 0;
         for (; in.hasMore(); taken++) {
             long sequence = in.varint();
@@ -211,7 +212,9 @@ public final class CutRecord {
             stream.messages().append(sequence, time, subject, message);
             stream.messages().republish(sequence, time, subject, message, previous);
             stream.listener().stored(sequence, subject);
+            endings.note(sequence, time, message);
         }
+        endings.save();
         if (v2 && taken > 0 && stream.features().standby().config() == null) {
             keepWholeBatches(stream, message);
         }
@@ -255,7 +258,7 @@ public final class CutRecord {
         return whole;
     }
 
-    private static boolean applyCommit(StreamMachine stream, int operation, ByteReader in) {
+    private static boolean applyCommit(StreamMachine stream, int operation, long now, ByteReader in) {
         if (!continues(stream, in)) {
             return false;
         }
@@ -266,7 +269,12 @@ public final class CutRecord {
         }
         boolean whole = addPart(stream, in);
         if (whole) {
-            take(stream, time, refused, new ByteReader(stream.features().parts.take()));
+            take(
+                    stream,
+                    time,
+                    now,
+                    refused,
+                    new ByteReader(stream.features().parts.take()));
             if (operation == COMMIT_V3) {
                 stream.features().standby().putDormant(KNOWS_UNCLAIMED, new byte[] {1});
             }
@@ -279,7 +287,7 @@ public final class CutRecord {
         return whole;
     }
 
-    private static void take(StreamMachine stream, long time, Map<String, String> refused, ByteReader in) {
+    private static void take(StreamMachine stream, long time, long now, Map<String, String> refused, ByteReader in) {
         StandbyState standby = stream.features().standby();
         CutHead before = standby.cut();
         CutHead head = CutHead.read(in);
@@ -288,11 +296,16 @@ public final class CutRecord {
         if (head.last() > stream.store().state().lastSequence()) {
             stream.store().skip(head.last(), head.lastTime());
         }
-        new CutRemovals(stream).apply(new ByteReader(in.block()), before.last());
+        CutRemovals removals = new CutRemovals(stream);
+        removals.apply(new ByteReader(in.block()), before.last());
         stream.consumerRecords().take(consumers, refused);
         stream.messages().lastMessageId(in.text());
         stream.intake().dedupe().takeChanges(before.id() == 0, in);
+        ByteReader staged = StagedEndings.take(standby);
         if (in.bool()) {
+            if (stream.messages().safeRules()) {
+                removals.removeEnded(staged, before.first(), now);
+            }
             stream.messages().expiry().clear();
             stream.features().schedules().clear();
         }
@@ -416,6 +429,7 @@ public final class CutRecord {
             // A cut of the first record types has these kinds too, but replicas of that time ignored them.
             boolean known = switch (kind) {
                 case DELETIONS, RECEIVERS -> standby.kept().isPresent();
+                case FINISHED_JOBS -> stream.messages().safeRules();
                 case UNCLAIMED -> standby.dormant(KNOWS_UNCLAIMED) != null;
                 default -> true;
             };

@@ -9,6 +9,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
+import java.util.function.LongConsumer;
 
 /** Removes from a standby what its origin has removed, or keeps it as extra history under the standby's limits. */
 final class CutRemovals {
@@ -50,6 +51,25 @@ final class CutRemovals {
                     s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
                 trimSubject(store.subjectOf(s));
             }
+        }
+    }
+
+    /**
+     * Takes out of the extra history what a TTL or rollup has ended. Call it after a new leader's first cut has applied its
+     * removals, and before the ends of life are replaced.
+     *
+     * @param staged see {@link StagedEndings#take}
+     * @param firstBefore the first sequence of the cut before
+     */
+    void removeEnded(ByteReader staged, long firstBefore, long now) {
+        LongConsumer ended = sequence -> {
+            if (history.contains(sequence) && next(SubjectFilter.ALL, sequence, sequence) != 0) {
+                remove(sequence, false);
+            }
+        };
+        if (history.messages() > 0) {
+            StagedEndings.forEachEnded(staged, store, history, firstBefore, now, ended);
+            messages.expiry().peek(now, Integer.MAX_VALUE, ended);
         }
     }
 

@@ -103,15 +103,9 @@ public final class FeatureState {
             case SCHEMAS -> schemas.set(0, new byte[0]);
             case POSITIONS -> positions.clear();
             case PRODUCERS -> producers.clear();
-            case FINISHED_JOBS,
-                    OUTBOX,
-                    EPOCHS,
-                    RECENT_PUBLISHES,
-                    IMPORT_PARTS,
-                    MQTT_SESSIONS,
-                    STANDBY,
-                    ARCHIVE,
-                    SCHEDULES -> throw new IllegalArgumentException(kind + " is never dormant");
+            case FINISHED_JOBS -> finishedJobs.clear();
+            case OUTBOX, EPOCHS, RECENT_PUBLISHES, IMPORT_PARTS, MQTT_SESSIONS, STANDBY, ARCHIVE, SCHEDULES ->
+                throw new IllegalArgumentException(kind + " is never dormant");
         }
     }
 

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.EarlierJobs;
 import io.penstock.jetstream.state.feature.UnclaimedMessages;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.source.Source;
@@ -52,6 +54,31 @@ public final class RestoredStream {
     /** Notes, before the messages, that the stream had such a list at its backup. */
     public void hadUnclaimed() {
         mayLackConsumers = true;
+    }
+
+    /** Says whether every node has {@code ClusterFeature.SAFE_DEFAULTS}. Otherwise the state that needs it is left out. */
+    public void safeRules(boolean safe) {
+        scratch.messages().safeRules(safe);
+    }
+
+    /** Notes that a worker has acknowledged one of the messages. */
+    public void finishedJob(long sequence) {
+        if (scratch.messages().safeRules()) {
+            scratch.features().finishedJobs().add(sequence);
+        }
+    }
+
+    /** Undoes {@link ConsumerState#portable} for a consumer that was taken in. Throws as {@link #consumer} does. */
+    public void lookBack(String name, ConsumerProgress progress, EarlierJobs earlier, long lastSequence) {
+        ConsumerState taken = scratch.consumer(name);
+        if (scratch.consumerRecords().takesEarlierJobs(taken)) {
+            ConsumerProgress checked =
+                    progress.within(lastSequence, taken.config().ackPolicy());
+            scratch.consumerTable().edit(taken, consumer -> {
+                consumer.take(checked);
+                consumer.earlierJobs(earlier);
+            });
+        }
     }
 
     private boolean isNeeded(long sequence, String subject) {

@@ -72,7 +72,7 @@ final class StreamConsumers {
             String obstacle = own != null && own.origin() == null ? ConsumerCopy.NAME_TAKEN : refused.get(name);
             standby.missConsumer(name, obstacle);
             if (obstacle == null) {
-                ConsumerState copy = cut.decode(name, own == null ? table.nextId() : own.id());
+                ConsumerState copy = cut.decode(name, own == null ? table.nextId() : own.id(), stream.safeRules());
                 String known = copy.origin() == null
                         ? standby.config().name()
                         : copy.origin().streamName();
@@ -145,7 +145,7 @@ final class StreamConsumers {
         }
     }
 
-    private boolean takesEarlierJobs(ConsumerState consumer) {
+    boolean takesEarlierJobs(ConsumerState consumer) {
         return stream.safeRules()
                 && stream.config().retention() == RetentionPolicy.WORKQUEUE
                 && ConsumerRules.isWorker(consumer);

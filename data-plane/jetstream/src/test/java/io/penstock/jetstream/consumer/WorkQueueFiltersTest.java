@@ -10,9 +10,18 @@ import io.penstock.jetstream.TestingSimCluster;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.TestingWorker;
+import io.penstock.jetstream.backup.TestingArchives;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.stream.OptionalStateTest;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -248,6 +257,57 @@ class WorkQueueFiltersTest {
         IntStream.range(0, 20).forEach(_ -> done.addAll(first.answerAll("+ACK")));
         assertThat(done.remove("c1")).isTrue();
         assertThat(done).isEqualTo(jobs);
+    }
+
+    private TestingWorker restoredElsewhere(String consumer) throws Exception {
+        StreamConfig config = node.stream("Q").machine().config();
+        ByteWriter messages = new ByteWriter(64);
+        byte[] end = TestingArchives.read(OptionalStateTest.backUp(node, "Q"), config, node.loop.now(), messages);
+        TestingSimNode other = new TestingSimNode().start();
+        GroupContext group = other.engine.context();
+        byte[] creation = RestoredStream.creation("A", JetStreamJson.write(config), other.loop.now());
+        group.propose(RecordType.STREAM_CREATE, 0, creation, Waiter.NOBODY);
+        other.loop.runAll();
+        long id = group.streams().all().iterator().next().id();
+        group.propose(RecordType.IMPORT, id, messages.toBytes(), Waiter.NOBODY);
+        group.propose(RecordType.IMPORT_END, id, end, Waiter.NOBODY);
+        other.loop.runAll();
+        other.checkpoint();
+        other.crash();
+        return new TestingWorker(other, "Q", consumer);
+    }
+
+    @Test
+    void aConsumerThatIsReplacedAfterARestoreRepeatsNoFinishedJob() throws Exception {
+        addLaggingCopy();
+        filter(first, "");
+        publish("a1", "a2");
+        first.answer("+ACK", first.next());
+        TestingWorker restored = restoredElsewhere("first");
+
+        restored.api("DELETE", "");
+        filter(restored, "");
+
+        assertThat(restored.answerAll("+ACK")).containsExactly("a2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {9, 17_000})
+    void aRestoredConsumerGoesOnAmongItsOlderJobs(int count) throws Exception {
+        filter(first, "a");
+        publish("a0");
+        publish(IntStream.range(0, count).mapToObj(i -> "b" + i).toArray(String[]::new));
+        publish("a1");
+        assertThat(first.fetch(2)).hasSize(2);
+        filter(first, "ab");
+        node.loop.advance(SECOND);
+        assertThat(payloads(first.fetch(2))).containsExactly("b0", "b1");
+        node.loop.advance(SECOND);
+
+        TestingWorker restored = restoredElsewhere("first");
+
+        assertThat(payloads(restored.fetch(2))).containsExactly("b2", "b3");
+        assertThat(restored.info().path("num_pending").asInt()).isEqualTo(count - 4);
     }
 
     @Test

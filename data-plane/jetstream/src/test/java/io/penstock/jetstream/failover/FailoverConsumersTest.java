@@ -4,6 +4,7 @@ import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.TestingRegions.SECOND;
 import static io.penstock.jetstream.TestingRegions.config;
 import static io.penstock.jetstream.TestingRegions.description;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingFailover;
@@ -202,5 +203,51 @@ class FailoverConsumersTest extends TestingFailover {
         east.ok("CONSUMER.REDRIVE.S.c", "{'all':true}");
         settle();
         assertThat(work(east, "S.c", 9)).containsExactly("1", "2");
+    }
+
+    @Test
+    void aNewConsumerRepeatsNoJobThatWasHeldForAMirrorAtTheFailover() {
+        west.stream("S", "'subjects':['s.>'],'retention':'workqueue'");
+        east.stream("M", mirrorOf("S"));
+        west.ok(
+                "CONSUMER.CREATE.S.copy",
+                "{'stream_name':'S','config':{'durable_name':'copy','sourcing':true,"
+                        + "'ack_policy':'flow_control','deliver_subject':'copy'}}");
+        west.consumer("S", "c", "");
+        publish(west, 1, 3);
+        assertThat(work(west, "S.c", 2)).containsExactly("1", "2");
+        settle();
+        failOver();
+        assertThat(east.messages("M")).isEqualTo(3);
+
+        east.ok("CONSUMER.DELETE.M.c", "");
+        east.consumer("M", "d", "");
+
+        assertThat(work(east, "M.d", 9)).containsExactly("3");
+    }
+
+    @Test
+    void aConsumerGoesOnAmongItsOlderJobs() {
+        int count = 17_000;
+        west.stream("S", "'subjects':['s.>'],'retention':'workqueue'");
+        east.stream("M", mirrorOf("S"));
+        west.consumer("S", "c", "'filter_subjects':['s.a']");
+        for (int i = 1; i <= count + 1; i++) {
+            west.client.publish(
+                    i <= count ? "s.b" : "s.a",
+                    null,
+                    new byte[0],
+                    Integer.toString(i).getBytes(UTF_8));
+            regions.loop.runAll();
+        }
+        work(west, "S.c", 1);
+        west.consumer("S", "c", "'filter_subjects':['s.a','s.b'],'ack_wait':3600000000000");
+        settle();
+        assertThat(pull(west, "S.c", 2)).hasSize(2);
+        settle();
+        failOver();
+
+        assertThat(work(east, "S.c", 2)).containsExactly("3", "4");
+        assertThat(east.ok("CONSUMER.INFO.M.c", "").path("num_pending").asInt()).isEqualTo(count - 4);
     }
 }

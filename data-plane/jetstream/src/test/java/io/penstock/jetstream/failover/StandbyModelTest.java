@@ -257,6 +257,12 @@ class StandbyModelTest {
             identity = nodes.stream("S").identity();
             if (kind.contains("interest")) {
                 listUnclaimed();
+            } else if (kind.contains("workqueue") && kind.contains("sources")) {
+                // The queue holds finished jobs for this copy, which never connects.
+                nodes.createConsumer(
+                        "S",
+                        "lagging",
+                        json("'sourcing':true,'ack_policy':'flow_control','deliver_subject':'lagging'"));
             }
             // None of these limits may have an effect.
             String archive = faults.archives() ? ",'penstock.archive_after':'1s'" : "";

@@ -13,6 +13,7 @@ import io.penstock.jetstream.state.cut.RemovalLogs;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.text.StreamBirth;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -285,6 +286,34 @@ class StandbyStateTest extends TestingFailover {
         IntStream.rangeClosed(1, count).forEach(i -> west.ok("STREAM.MSG.DELETE.S", "{'seq':" + i + "}"));
         restartOriginAndHeal();
         assertThat(east.messages("M")).isZero();
+    }
+
+    private void send(String subject, String payload, String... headers) {
+        byte[] block = headers.length == 0 ? new byte[0] : TestingSimNode.headers(headers);
+        west.client.publish(subject, null, block, payload.getBytes(StandardCharsets.UTF_8));
+        regions.loop.runAll();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sub, 1 2 4 6", "all, 1 6"})
+    void whatATtlOrRollupRemovesInAnOutageIsNoExtraHistory(String rollup, String kept) {
+        west.stream("S", "'subjects':['s.>'],'max_msgs':4,'allow_msg_ttl':true,'allow_rollup_hdrs':true");
+        east.stream("M", mirrorOf("S") + ",'max_msgs':99");
+        send("s.b", "1");
+        send("s.a", "2");
+        settle();
+        send("s.b", "3");
+        send("s.a", "4");
+        send("s.a", "5", "Nats-TTL", "20s");
+        settle();
+        regions.cut(eastRegion);
+        regions.run(30 * SECOND);
+        send("s.b", "6", "Nats-Rollup", rollup);
+
+        restartOriginAndHeal();
+
+        assertThat(payloads(eastRegion, "M")).containsExactly(kept.split(" "));
+        assertThat(east.info("M").at("/failover/gap").asLong()).isZero();
     }
 
     @Test

@@ -25,7 +25,6 @@ import java.util.stream.LongStream;
 public final class TestingPicture {
     /** Every other kind is compared, whatever it declares. */
     private static final Set<StateKind> OF_THE_PLACE = EnumSet.of(
-            StateKind.FINISHED_JOBS,
             StateKind.OUTBOX,
             StateKind.EPOCHS,
             StateKind.STANDBY,

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.failover.standby;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.failover.wire.CutAnswer;
@@ -217,7 +218,7 @@ final class CutTaker {
         CutHead head = CutHead.read(in);
         CutConsumers consumers = CutConsumers.read(in);
         List<ConsumerState> changed = consumers.changed().keySet().stream()
-                .map(name -> consumers.decode(name, 0))
+                .map(name -> consumers.decode(name, 0, stream.group().supports(ClusterFeature.SAFE_DEFAULTS)))
                 .toList();
         if (consumers.whole() && Rollbacks.undoesWork(machine, head, offer.newMessages(), request.last(), changed)) {
             stop(round, Rollbacks.REASON);

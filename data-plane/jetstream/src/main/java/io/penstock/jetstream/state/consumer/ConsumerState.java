@@ -221,7 +221,7 @@ public final class ConsumerState {
         pending.add(sequence, last ? deliveredConsumer + 1 : behind.reachedAt(), sequence - 1, 0, 0);
     }
 
-    /** The consumer for a backup or a standby, which have no place for earlier jobs. It is set back to the first of them. */
+    /** The consumer for nats-server and release 0.6.0, which have no place for earlier jobs. It is set back to the first of them. */
     public ConsumerState portable() {
         if (earlier == null) {
             return this;

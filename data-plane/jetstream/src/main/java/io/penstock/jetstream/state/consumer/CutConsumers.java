@@ -11,7 +11,7 @@ import java.util.Map;
  * The durable consumers in a cut.
  *
  * @param whole whether {@code changed} has all of them, so that other copies are deleted
- * @param changed as a checkpoint encodes them, by name
+ * @param changed as a checkpoint encodes them, by name. One with {@link EarlierJobs} follows its portable form
  */
 public record CutConsumers(boolean whole, Map<String, byte[]> changed, List<String> deleted) {
 
@@ -26,6 +26,9 @@ public record CutConsumers(boolean whole, Map<String, byte[]> changed, List<Stri
             if (before == null || before.get(name) != consumer) {
                 ByteWriter encoded = new ByteWriter(512);
                 consumer.portable().encode(encoded);
+                if (consumer.earlierJobs() != null) {
+                    consumer.encode(encoded);
+                }
                 out.text(name).varint(encoded.length()).raw(encoded);
             }
         });
@@ -47,13 +50,22 @@ public record CutConsumers(boolean whole, Map<String, byte[]> changed, List<Stri
         return read;
     }
 
-    /** Decodes a changed consumer under another id, because ids belong to a stream's own table. */
-    public ConsumerState decode(String name, int id) {
-        ByteReader in = new ByteReader(changed.get(name));
+    /**
+     * Decodes a changed consumer under another id, because ids belong to a stream's own table.
+     *
+     * @param exact whether it may have {@link EarlierJobs}
+     */
+    public ConsumerState decode(String name, int id, boolean exact) {
+        return decode(new ByteReader(changed.get(name)), id, exact);
+    }
+
+    private static ConsumerState decode(ByteReader in, int id, boolean exact) {
         in.varint();
         ByteWriter own =
                 new ByteWriter(in.end() + 5).varint(id).raw(in.array(), in.position(), in.end() - in.position());
-        return ConsumerState.decode(new ByteReader(own.array(), 0, own.length()));
+        ByteReader rest = new ByteReader(own.array(), 0, own.length());
+        ConsumerState first = ConsumerState.decode(rest);
+        return exact && rest.hasMore() ? decode(rest, id, false) : first;
     }
 
     /** The copies in a standby's table that this cut deletes. */

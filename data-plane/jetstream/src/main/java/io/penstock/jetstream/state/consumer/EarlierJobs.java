@@ -43,11 +43,11 @@ public record EarlierJobs(SubjectFilter reached, long next) {
         return 64 + 128L * patterns().size();
     }
 
-    private List<String> patterns() {
+    public List<String> patterns() {
         return reached == null ? List.of() : reached.patterns();
     }
 
-    private static SubjectFilter filterOf(List<String> patterns) {
+    public static SubjectFilter filterOf(List<String> patterns) {
         return patterns.isEmpty() ? null : SubjectFilter.of(patterns);
     }
 

@@ -10,8 +10,7 @@ import java.util.List;
  * <p>A checkpoint keeps every kind, and so does a repair, which copies one. Each kind lists the transfers that drop it.
  */
 public enum StateKind {
-    /** A restored or promoted consumer has passed them already. */
-    FINISHED_JOBS(15, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
+    FINISHED_JOBS(15, Transfer.MEMORY_RESTART),
 
     /** A restored or promoted stream republishes only what it stores itself. */
     OUTBOX(14, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
