@@ -202,6 +202,39 @@ class RealAccountDataTest extends PlanTest {
     }
 
     @Test
+    void aQueueKeepsItsJobsForCopiesThatAreImportedLater() throws Exception {
+        Map<String, String> copies = Map.of(
+                "COPY", ", 'mirror': {'name': 'JOBS'}",
+                "ONE", ", 'sources': [{'name': 'JOBS'}]",
+                "TWO",
+                        ", 'sources': [{'name': 'JOBS', 'filter_subject': 'j.a'}, {'name': 'JOBS', 'filter_subject': 'j.b'}]");
+        declare(old, "JOBS", ", 'subjects': ['j.*'], 'retention': 'workqueue'");
+        succeeded(from.api().post(from.accountPath() + "/streams/JOBS/consumers", Map.of("name", "worker")));
+        copies.forEach((name, origin) -> declare(old, name, origin + ", 'max_msgs': 2, 'discard': 'new'"));
+        List.of("j.a", "j.b").forEach(job -> ask(old, job, job));
+        await(() -> copies.keySet().stream().allMatch(name -> messages(old, name) == 2));
+        ask(old, "j.a", "not copied");
+        byte[] file = export();
+        // Their names are taken, so the first import ends before the copies.
+        copies.keySet().forEach(name -> declare(fresh, name, ""));
+        upload(file);
+        for (int i = 0; i < 3; i++) {
+            fresh.connection()
+                    .getConsumerContext("JOBS", "worker")
+                    .next(PATIENCE)
+                    .ackSync(PATIENCE);
+        }
+
+        copies.keySet().forEach(name -> ask(fresh, "$JS.API.STREAM.DELETE." + name, ""));
+        upload(file);
+
+        copies.forEach((name, origin) ->
+                ask(fresh, "$JS.API.STREAM.UPDATE." + name, "{'name': '" + name + "'" + origin + "}"));
+        await(() -> copies.keySet().stream().allMatch(name -> messages(fresh, name) == 3));
+        await(() -> messages(fresh, "JOBS") == 0);
+    }
+
+    @Test
     void aFullAccountIsExportedAndWhatDoesNotFitOrIsTakenIsReported() throws Exception {
         fill("BIG", 20);
         fill("DELETED", 1);

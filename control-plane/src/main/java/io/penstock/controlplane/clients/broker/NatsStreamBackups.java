@@ -1,7 +1,10 @@
 package io.penstock.controlplane.clients.broker;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.snapshot.SnapshotReceiver;
@@ -9,6 +12,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -108,12 +112,24 @@ public class NatsStreamBackups implements StreamBackups {
         }
     }
 
+    /** A header takes only ASCII, and the names of streams may have more. */
+    private String inAscii(Readers readers) {
+        try {
+            return json.writer()
+                    .without(SerializationFeature.INDENT_OUTPUT)
+                    .with(JsonWriteFeature.ESCAPE_NON_ASCII)
+                    .writeValueAsString(readers);
+        } catch (JsonProcessingException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     @Override
     public Restore restore(String account, String region, JsonNode config, Readers readers) {
         ObjectNode request = json.createObjectNode().set("config", config);
         request.putObject("state");
         Map<String, String> headers = new HashMap<>();
-        headers.put("Penstock-Readers", json.valueToTree(readers).toString());
+        headers.put("Penstock-Readers", inAscii(readers));
         if (readers.uploaded()) {
             headers.put("Penstock-Uploaded", "true");
         }

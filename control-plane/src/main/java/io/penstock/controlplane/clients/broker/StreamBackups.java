@@ -1,6 +1,7 @@
 package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -24,14 +25,16 @@ public interface StreamBackups {
      * @param copies the mirrors and sources of the archive's stream
      * @param beside whether it stands beside that stream, so that its consumers must send nothing
      * @param uploaded whether a tenant has brought the archive, so that the broker bounds its lists
+     * @param arriving the copies that follow it from another account, as an export lists them
      */
     record Readers(
             List<String> connectors,
             boolean copies,
             boolean beside,
-            @JsonIgnore boolean uploaded) {
+            @JsonIgnore boolean uploaded,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<JsonNode> arriving) {
         public Readers(List<String> connectors, boolean copies) {
-            this(connectors, copies, false, false);
+            this(connectors, copies, false, false, List.of());
         }
     }
 

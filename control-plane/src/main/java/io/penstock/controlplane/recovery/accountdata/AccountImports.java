@@ -144,11 +144,13 @@ class AccountImports {
     private StreamInfo restore(String account, ExportReader file, Manifest.Entry entry, Step.Restore step)
             throws IOException, RefusedException {
         List<String> own = access.require(account, (scope, _) -> connectors.idsOf(scope, account, entry.name()));
-        // A copy names its consumer after its account. In another account, the old consumer would keep messages
-        // forever.
-        boolean copied = entry.copied() && file.manifest().account().equals(account);
-        StreamBackups.Readers readers =
-                new StreamBackups.Readers(own, copied, /* beside= */ false, /* uploaded= */ true);
+        boolean sameAccount = file.manifest().account().equals(account);
+        StreamBackups.Readers readers = new StreamBackups.Readers(
+                own,
+                entry.copied() && sameAccount,
+                /* beside= */ false,
+                /* uploaded= */ true,
+                sameAccount ? List.of() : entry.copies());
         // The node waits only 5 s for the first piece.
         byte[] piece = file.piece();
         try (StreamBackups.Restore restore =

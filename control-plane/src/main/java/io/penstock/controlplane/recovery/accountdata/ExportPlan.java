@@ -1,6 +1,7 @@
 package io.penstock.controlplane.recovery.accountdata;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamInfo;
@@ -115,10 +116,7 @@ final class ExportPlan {
                                     + " streams. Make several, with ?streams= and ?except=.")
                     .param("limit", Manifest.MAX_STREAMS);
         }
-        Set<String> copied = chosen.stream()
-                .flatMap(info -> PortableConfig.localOrigins(info.config()))
-                .map(this::exportedName)
-                .collect(Collectors.toSet());
+        Map<String, List<JsonNode>> copies = copiesByOrigin(chosen);
         Set<String> names = new HashSet<>();
         Set<String> folders = new HashSet<>();
         List<JsonNode> infos = chosen.stream().map(StreamInfo::json).toList();
@@ -132,8 +130,31 @@ final class ExportPlan {
                                 ErrorCode.STATE_CONFLICT,
                                 "Two streams have the name " + name + ". Delete one, or leave both out with ?except=.");
                     }
-                    parts.add(new Part(info, new Manifest.Entry(name, folder(name, folders), copied.contains(name))));
+                    boolean queue = Set.of("workqueue", "interest")
+                            .contains(info.config().path("retention").asText());
+                    List<JsonNode> waitedFor = queue ? copies.getOrDefault(name, List.of()) : List.of();
+                    parts.add(new Part(
+                            info,
+                            new Manifest.Entry(name, folder(name, folders), copies.containsKey(name), waitedFor)));
                 });
+    }
+
+    /** See {@link Manifest.Entry#copies}. */
+    private Map<String, List<JsonNode>> copiesByOrigin(List<StreamInfo> chosen) {
+        Map<String, List<JsonNode>> copies = new HashMap<>();
+        for (StreamInfo copy : chosen) {
+            PortableConfig.localOrigins(copy.config())
+                    .collect(Collectors.groupingBy(this::exportedName))
+                    .forEach((origin, sources) -> {
+                        ObjectNode listed =
+                                JsonNodeFactory.instance.objectNode().put("name", copy.firstName());
+                        if (sources.size() > 1) {
+                            listed.putArray("sources").addAll(sources);
+                        }
+                        copies.computeIfAbsent(origin, _ -> new ArrayList<>()).add(listed);
+                    });
+        }
+        return copies;
     }
 
     /** Some file systems ignore case or refuse characters. No stream has a dot in its name. */

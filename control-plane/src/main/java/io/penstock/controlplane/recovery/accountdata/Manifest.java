@@ -25,8 +25,15 @@ record Manifest(String account, String exportedAt, List<Entry> streams) {
 
     private static final int FORMAT = 1;
 
-    /** @param copied whether a mirror or source in the same file reads it */
-    record Entry(String name, String folder, boolean copied) {
+    /**
+     * @param copied whether a mirror or source in the same file reads it
+     * @param copies those of a work queue or interest stream, each with its {@code name}, and its {@code sources} there if it has several
+     */
+    record Entry(String name, String folder, boolean copied, List<JsonNode> copies) {
+        Entry(String name, String folder, boolean copied) {
+            this(name, folder, copied, List.of());
+        }
+
         String path(String file) {
             return "streams/" + folder + "/" + file;
         }
@@ -51,10 +58,11 @@ record Manifest(String account, String exportedAt, List<Entry> streams) {
                 .put("exported_at", exportedAt);
         ArrayNode entries = json.putArray("streams");
         for (Entry entry : streams) {
-            entries.addObject()
+            ObjectNode written = entries.addObject()
                     .put("name", entry.name())
                     .put("folder", entry.folder())
                     .put("copied", entry.copied());
+            entry.copies().forEach(copy -> written.withArrayProperty("copies").add(copy));
         }
         ArrayNode omitted = json.putArray("left_out");
         leftOut.forEach(one -> omitted.addObject().put("name", one.name()).put("reason", one.reason()));
@@ -70,7 +78,8 @@ record Manifest(String account, String exportedAt, List<Entry> streams) {
                 .map(entry -> new Entry(
                         entry.path("name").asText(),
                         entry.path("folder").asText(),
-                        entry.path("copied").asBoolean()))
+                        entry.path("copied").asBoolean(),
+                        entry.path("copies").valueStream().toList()))
                 .toList();
         String account = json.path("account").asText();
         String exportedAt = json.path("exported_at").asText();

@@ -83,7 +83,8 @@ class SnapshotEntity {
         boolean ownName = name.equals(stream) || name.equals(FailoverMetadata.firstName(taken));
         // The original cannot have its subjects any more.
         boolean ownSubjects = !subjects.isEmpty() && subjects.equals(taken.path("subjects"));
-        return new StreamBackups.Readers(connectors, ownName, !ownName && !ownSubjects, /* uploaded= */ false);
+        return new StreamBackups.Readers(
+                connectors, ownName, !ownName && !ownSubjects, /* uploaded= */ false, List.of());
     }
 
     long consumersKeptFor(StreamBackups.Readers readers) {

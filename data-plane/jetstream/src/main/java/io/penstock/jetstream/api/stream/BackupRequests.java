@@ -178,6 +178,10 @@ public final class BackupRequests {
         long archived = spills ? Resources.archiveRoom(account.context()) : 0;
         boolean unlimited = most < 0 || archived > Long.MAX_VALUE - SLACK - most;
         return new Restores.Terms(
-                given -> readers.restored(given).map(check), limit, unlimited ? -1 : most + archived + SLACK, spills);
+                given -> readers.restored(given, account.name(), options.domain())
+                        .map(check),
+                limit,
+                unlimited ? -1 : most + archived + SLACK,
+                spills);
     }
 }

@@ -155,6 +155,21 @@ public final class Source {
             String hash = NatsHash.of(stream + " " + account + (domain.isEmpty() ? "" : " " + domain));
             return new CopyId(hash, "JS_SRC_" + NatsHash.of(hash));
         }
+
+        /** The names that its consumers on one origin can have. {@code shared} are its sources there, if it has several. */
+        public List<String> names(List<StreamSource> shared) {
+            List<String> names = new ArrayList<>(List.of(mirrorName(), unsharedName));
+            shared.forEach(source -> names.add(sharedName(keyOf(source))));
+            return names;
+        }
+
+        private String mirrorName() {
+            return "JS_MIRROR_" + hash;
+        }
+
+        private String sharedName(String key) {
+            return "JS_SRC_" + NatsHash.of(hash + " " + key);
+        }
     }
 
     /**
@@ -164,9 +179,9 @@ public final class Source {
      */
     public String consumerName(CopyId copy, boolean shared) {
         if (isMirror()) {
-            return "JS_MIRROR_" + copy.hash;
+            return copy.mirrorName();
         }
-        return shared ? "JS_SRC_" + NatsHash.of(copy.hash + " " + key) : copy.unsharedName;
+        return shared ? copy.sharedName(key) : copy.unsharedName;
     }
 
     /** The subjects that the origin is asked for, as text; empty for all. */
