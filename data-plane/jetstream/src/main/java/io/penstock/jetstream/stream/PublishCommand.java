@@ -209,7 +209,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         return onlyHere;
     }
 
-    /** Null unless the message fits only without its {@link AddedHeaders}, or without the digest that a leaf link added. */
+    /** Null unless the message fits only without its {@link AddedHeaders}. */
     private static byte[] trimmedHeaders(int maxMessageBytes, InboundMessage message) {
         long room = (long) maxMessageBytes - message.payloadLength();
         if (room < 0 || message.headersLength() <= room) {
@@ -217,7 +217,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         }
         byte[] headers = Messages.headers(message);
         return ObjectDescription.isChunk(message.subject())
-                ? Uploads.withoutDigest(headers)
+                ? AddedHeaders.withoutDigest(headers, room)
                 : AddedHeaders.withoutFlags(headers, room);
     }
 

@@ -9,7 +9,6 @@ import io.penstock.jetstream.state.resend.RecentPublishes;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
-import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -22,7 +21,6 @@ import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import java.util.Arrays;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -215,17 +213,6 @@ public final class Uploads {
         } catch (DamagedMessageException | ReadFailedException _) {
             return true;
         }
-    }
-
-    /** A chunk's headers without its leaf link's digest, or null if they have none. */
-    static byte[] withoutDigest(byte[] headers) {
-        if (Headers.value(headers, ObjectDescription.DIGEST_SO_FAR) == null) {
-            return null;
-        }
-        ByteWriter out = new ByteWriter(headers.length);
-        int kept = HeaderEdits.copyWithout(
-                out, headers, 0, headers.length, List.of(ObjectDescription.DIGEST_SO_FAR + ":"));
-        return kept == 0 ? Headers.NONE : HeaderEdits.endLine(out).toBytes();
     }
 
     private ApiError refusalOf(ObjectDescription description) {
