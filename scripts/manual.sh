@@ -20,8 +20,8 @@ install_manual_packages() {
 run_manual() {
   case $* in
     '' | --serve) ;;
-    -h | --help) manual_help && return ;;
-    *) say "penstock: manual does not take \"$*\"; see ./penstock manual --help" && exit 2 ;;
+    -h | --help) manual_help; return ;;
+    *) say "penstock: manual does not take \"$*\"; see ./penstock manual --help"; exit 2 ;;
   esac
   install_manual_packages
   step "Building the manual's site" npm --prefix "$ROOT/manual" run build

@@ -108,7 +108,7 @@ outdated_tools() {
 # Fails if a part could not be checked, but not because something is behind.
 run_outdated() {
   local part failed='' usage="usage: ./penstock outdated [PART ...], where PART is one of: ${OUTDATED_PARTS[*]}"
-  case ${1:-} in -h | --help) echo "$usage" && return ;; esac
+  case ${1:-} in -h | --help) echo "$usage"; return ;; esac
   [ $# -gt 0 ] || set -- "${OUTDATED_PARTS[@]}"
   for part; do
     [[ " ${OUTDATED_PARTS[*]} " == *" $part "* ]] || die "$usage"

@@ -71,8 +71,8 @@ run_release() {
     0:) ;;
     1:--next=*) action=begin_release && set -- --next "${1#*=}" ;;
     2:--next) action=begin_release ;;
-    1:-h | 1:--help) release_help && return ;;
-    *) release_help >&2 && exit 2 ;;
+    1:-h | 1:--help) release_help; return ;;
+    *) release_help >&2; exit 2 ;;
   esac
   cd "$ROOT" || exit
   [ -e .git ] || die "a release needs a git clone."

@@ -213,8 +213,8 @@ run_checks() {
   case $* in
     '') ;;
     --with-test-tools) later=$(tier_suites "default|$TEST_SHARD") ;;
-    -h | --help) check_help && return ;;
-    *) say "penstock: check does not take \"$*\"; see ./penstock check --help" && exit 2 ;;
+    -h | --help) check_help; return ;;
+    *) say "penstock: check does not take \"$*\"; see ./penstock check --help"; exit 2 ;;
   esac
   begin_run
   run_suites "$(tier_suites check)" "$later"
@@ -229,7 +229,7 @@ run_tests() {
   fi
   while [ $# -gt 0 ]; do
     case $1 in
-      -h | --help) test_help && return ;;
+      -h | --help) test_help; return ;;
       --from=*) from=${1#*=} ;;
       --from)
         [ -n "${2:-}" ] || usage_error "--from needs a suite"
