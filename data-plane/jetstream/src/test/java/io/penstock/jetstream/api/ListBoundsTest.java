@@ -102,6 +102,8 @@ class ListBoundsTest {
 
     /** Lists that need no case of their own, with the reason. */
     private static final Map<String, String> BOUNDED_ELSEWHERE = Map.of(
+            "Arriving.sources", "the restore's own thread reads it, and only within the bound on a stream's sources",
+            "RestoredReaders.arriving", "the restore's own thread reads it, and the size of a header bounds it",
             "Body.subjects", "a promotion becomes an update of the stream",
             "Body.lost", "only the operator recovers a cluster",
             "Reset.unfinished", "ConsumerChanges bounds it before it reads any",

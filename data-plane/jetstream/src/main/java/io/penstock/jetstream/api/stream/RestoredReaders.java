@@ -6,6 +6,7 @@ import io.penstock.jetstream.backup.QuietCopy;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.SourcePositions;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -71,6 +72,10 @@ record RestoredReaders(
             return Optional.empty();
         }
         List<StreamSource> shared = Objects.requireNonNullElse(known.sources(), List.of());
+        if (shared.size() > SourcePositions.MAX_SOURCES) {
+            // A tenant wrote this list, and no stream can have so many sources.
+            return Optional.empty();
+        }
         String former = Objects.requireNonNullElse(metadata.put(prefix + "acc", account), "");
         int index = Source.CopyId.of(copy, former, domain).names(shared).indexOf(consumer.durableName());
         if (index < 0) {
