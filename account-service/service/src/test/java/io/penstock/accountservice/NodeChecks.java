@@ -284,6 +284,7 @@ abstract class NodeChecks {
                 "/accounts/" + account + "/revocations",
                 Map.of("user_public_key", issued.text("user_public_key"), "reason", "leak"));
         String current = awaitOther(resolverFile(publicKey), old);
+        node.allowError("older than the stored jwt");
         NodeClaims.Outcome pushed = system.all().getFirst().push(old);
         assertThat(pushed.errors()).isNotEmpty().allMatch(error -> error.contains("older than the stored jwt"));
         await().atMost(LIMIT)
