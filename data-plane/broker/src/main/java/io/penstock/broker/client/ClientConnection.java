@@ -180,6 +180,12 @@ public final class ClientConnection extends UserConnection {
 
     @Override
     protected void closeWith(ClosedReason reason, String error) {
+        if (!isConnected()
+                && !isClosing()
+                && error != null
+                && ErrorText.redialsWithoutEnd(error, request().language())) {
+            send(context.serverInfo().withoutOthers(this));
+        }
         boolean refused = reason == ClosedReason.REVOKED || reason == ClosedReason.AUTHENTICATION_FAILURE;
         if (!isConnected() || !(refused || reason == ClosedReason.AUTHENTICATION_EXPIRED)) {
             super.closeWith(reason, error);

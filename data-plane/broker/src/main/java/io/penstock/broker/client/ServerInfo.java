@@ -26,6 +26,21 @@ public final class ServerInfo {
 
     /** @param boundTo account the client is told it is bound to, or null */
     byte[] line(ClientConnection connection, int maxPayload, boolean lameDuck, LocalAccount boundTo) {
+        return line(
+                connection,
+                maxPayload,
+                lameDuck,
+                boundTo,
+                connectUrls.apply(connection.info().type()));
+    }
+
+    /** An INFO that names no other node, so that the client forgets those that it has learnt. */
+    byte[] withoutOthers(ClientConnection connection) {
+        return line(connection, connection.login.maxPayload(), false, null, List.of());
+    }
+
+    private byte[] line(
+            ClientConnection connection, int maxPayload, boolean lameDuck, LocalAccount boundTo, List<String> others) {
         BrokerOptions options = node.options();
         ConnectionInfo info = connection.info();
         boolean webSocket = info.type() == ConnectionType.WEBSOCKET;
@@ -52,7 +67,7 @@ public final class ServerInfo {
                         info.id(),
                         clientIp,
                         info.nonce(),
-                        connectUrls.apply(info.type()),
+                        others,
                         lameDuck,
                         boundTo == null ? null : boundTo.name(),
                         boundTo != null && boundTo.isSystem())

@@ -68,6 +68,14 @@ public final class ErrorText {
         };
     }
 
+    /**
+     * Whether a client that is refused with this error goes from node to node without a pause or an end. nats.js 3.5 drops a node
+     * that refuses its first connection and learns it again from the next one. Only an authorization violation stops it.
+     */
+    public static boolean redialsWithoutEnd(String text, String language) {
+        return ("nats.js".equals(language) || "nats.ws".equals(language)) && !text.startsWith(AUTHORIZATION);
+    }
+
     public static byte[] line(String text) {
         return ("-ERR '" + text + "'\r\n").getBytes(StandardCharsets.UTF_8);
     }
