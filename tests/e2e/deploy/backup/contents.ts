@@ -4,7 +4,7 @@ import { expect } from '@playwright/test';
 import type { Tenant } from '../../support/tenants.ts';
 
 interface StreamInfo {
-  config: { name: string };
+  config: { name: string; metadata?: Record<string, string> };
   state: { messages: number; first_seq: number; last_seq: number };
   cluster?: { name?: string; replicas?: unknown[] };
 }
@@ -49,6 +49,8 @@ export function contents(who: Tenant): Promise<Record<string, Record<string, unk
         client,
         `CONSUMER.LIST.${config.name}`,
       );
+      // A restore notes when the original was created, so that its shares go on.
+      delete config.metadata?.['penstock.born'];
       all[config.name] = {
         config,
         region: cluster?.name,
