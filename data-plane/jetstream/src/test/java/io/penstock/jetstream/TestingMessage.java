@@ -46,7 +46,7 @@ public record TestingMessage(
                 subject, reply, headers, payload, pauses, account, rights, by, moveMark, sender, trace);
     }
 
-    TestingMessage marked(int mark) {
+    public TestingMessage marked(int mark) {
         return new TestingMessage(
                 subject, reply, headers, payload, pauses, account, rights, admitted, mark, sender, trace);
     }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import io.penstock.jetstream.group.DiskSpace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -143,6 +144,11 @@ public final class TestingSimCluster {
                 public void remove(Checkpointed part) {
                     parts.remove(part);
                 }
+
+                @Override
+                public DiskSpace room() {
+                    return rooms.computeIfAbsent(node.name, _ -> new TestingRoom());
+                }
             });
             snapshots.of(engine::replaceStreams, engine.context());
             damage.of(engine);
@@ -274,6 +280,7 @@ public final class TestingSimCluster {
     public final Map<String, TestingObjects> misdirected = new TreeMap<>();
 
     public final Map<String, TestingDisk> disks = new TreeMap<>();
+    public final Map<String, TestingRoom> rooms = new TreeMap<>();
     public final Map<String, Node> nodes = new TreeMap<>();
     public final TestingAssignments assignments = new TestingAssignments();
 

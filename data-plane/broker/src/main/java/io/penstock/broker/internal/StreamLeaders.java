@@ -26,8 +26,8 @@ public interface StreamLeaders {
         Key key();
 
         /**
-         * Whether clients' nodes keep its requests until they are answered. They do if another leader can take over, and for
-         * an object bucket on another node, because a put waits until its deadline for a lost answer.
+         * Whether clients' nodes keep its requests until they are answered. They do if another leader can take over or has
+         * just done so, and for an object bucket on another node, because a put waits until its deadline for a lost answer.
          */
         boolean keepsRequests();
 

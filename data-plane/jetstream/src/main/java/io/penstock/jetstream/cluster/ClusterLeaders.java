@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster;
 
+import io.penstock.jetstream.stream.ForwardedPublishes;
 import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders;
@@ -44,6 +45,10 @@ public final class ClusterLeaders implements StreamLeaders {
     private final MetaMachine machine;
     private final ClusterTraffic traffic;
     private final GroupLeaders groups;
+
+    /** The streams whose former group may still listen, with the version of their last move. */
+    private final Map<Key, Long> justMoved = new ConcurrentHashMap<>();
+
     private volatile Cache cache = new Cache(null, Map.of());
 
     public ClusterLeaders(
@@ -63,6 +68,15 @@ public final class ClusterLeaders implements StreamLeaders {
             return leader == null ? null : leader.node();
         });
         traffic.resendTo(this);
+    }
+
+    /** Keeps a stream's publishes numbered for as long as its new group waits for the former one. On the control loop. */
+    public void moveEnds(StreamAssignment stream) {
+        Key key = new Key(stream.account(), stream.generation());
+        justMoved.put(key, stream.version());
+        var _ = hosts.control()
+                .loop()
+                .schedule(ForwardedPublishes.LONGEST, () -> justMoved.remove(key, stream.version()));
     }
 
     @Override
@@ -208,7 +222,7 @@ public final class ClusterLeaders implements StreamLeaders {
 
         @Override
         public boolean keepsRequests() {
-            return solo == null || !assignment.target().isEmpty() || isRemoteBucket;
+            return solo == null || !assignment.target().isEmpty() || isRemoteBucket || (!justMoved.isEmpty() && justMoved.containsKey(key));
         }
 
         @Override

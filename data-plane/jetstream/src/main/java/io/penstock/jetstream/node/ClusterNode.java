@@ -96,6 +96,7 @@ public final class ClusterNode implements ClusterMember {
     private final NodeHealth health;
     private final LeaderTransfers transfers;
     private final LoggedDeletions deletions;
+    private final ClusterLeaders leaders;
     private long ticks;
     private boolean stopped;
 
@@ -167,7 +168,8 @@ public final class ClusterNode implements ClusterMember {
         hosts.catalog(api.catalog());
         new UnservedItems(hosts, machine, rpc).register();
         hosts.groups().pauseClientsWith(new ClusterPauses(hosts, machine, rpc, traffic));
-        new ClusterLeaders(hosts, machine, links, traffic, health).register();
+        this.leaders = new ClusterLeaders(hosts, machine, links, traffic, health);
+        leaders.register();
         hosts.census(new ClusterCensus(hosts, machine, rpc, parts.usage()));
         hosts.accounts().elsewhere(parts.usage()::elsewhere);
         hosts.groups().reach((node, request) -> links.request(node, STREAMS, request, STREAMS_TIMEOUT));
@@ -341,6 +343,11 @@ public final class ClusterNode implements ClusterMember {
             parts.assignments().assigned(stream);
             parts.balancer().streamChanged(stream);
             streams.changed(stream.account(), stream.stream());
+        }
+
+        @Override
+        public void moveEnds(StreamAssignment stream) {
+            leaders.moveEnds(stream);
         }
 
         @Override

@@ -28,9 +28,9 @@ import java.util.zip.CRC32C;
  * passes on what it heard, and what came here straight too is taken once. The two are told to be one by subject, reply
  * subject, headers, payload and {@link MoveMark}. Owned by the loop.
  *
- * <p>A connection's earlier publishes may still be at the source. A direct publish therefore waits until its forwarded
- * copy arrives or the source has caught up. Waiting publishes count against the stream's ingest bound. If the pause
- * times out or this group's leader changes, direct publishes go first. A publish that the source forwards afterwards fails
+ * <p>A connection's earlier publishes may still be at the source. Direct publishes therefore wait, and leave in their order
+ * as their forwarded copies arrive, or when the source has caught up. They count against the stream's ingest bound. The pause
+ * also ends when it times out or this group's leader changes. Once a direct publish has gone ahead, a forwarded one fails
  * if its publisher awaits an answer. Otherwise it is stored late, because nobody would learn of its loss. The log
  * tells the next leader which direct publishes went first; see {@link MoveArrival}. A leader that is {@link #untracked}
  * drops the forwarded publishes that may be duplicates.
@@ -43,7 +43,7 @@ public final class ForwardedPublishes {
     private static final long LINGER = 1_000_000_000L;
 
     /** The other side is not waited for any longer. */
-    static final long LONGEST = 30_000_000_000L;
+    public static final long LONGEST = 30_000_000_000L;
 
     /** The pause ends when the source forwards nothing for this long, because it may have died. */
     private static final long MAX_SILENCE_NANOS = 3_500_000_000L;
@@ -68,6 +68,9 @@ public final class ForwardedPublishes {
 
     private final Map<Long, ArrayDeque<PublishCommand>> waitingByHash = new HashMap<>();
 
+    /** The waiting publishes whose forwarded copy has arrived. The source may have lost the copy of one before them. */
+    private final Set<Runnable> matched = new HashSet<>();
+
     /** Null unless direct publishes are paused. */
     private GroupLoop.Timer pauseTimeout;
 
@@ -79,9 +82,10 @@ public final class ForwardedPublishes {
     /** The marks of the direct publishes that found {@link #balance} full. */
     private final Set<Integer> uncountedMarks = new HashSet<>();
 
-    private boolean sourceCaughtUp;
+    /** The mark of the publishes that were also sent to this leader. */
+    private int ownMark = MoveMark.NONE;
 
-    /** Whether a direct publish went ahead before the source had caught up. */
+    /** Whether a direct publish went ahead of what the source may yet forward. */
     private boolean overtaken;
 
     /** Whether the log has a step of this arrival, which an end record must free. */
@@ -113,6 +117,10 @@ public final class ForwardedPublishes {
         if (untracked && logged) {
             log.accept(MoveArrival.encodeEnd());
         }
+    }
+
+    void joined(String moveQueue) {
+        ownMark = MoveMark.with(MoveMark.NONE, moveQueue);
     }
 
     void close() {
@@ -160,12 +168,13 @@ public final class ForwardedPublishes {
         if (isPaused()) {
             pauseTimeout.cancel();
             pauseTimeout = null;
-            overtaken |= !sourceCaughtUp && !waiting.isEmpty();
+            overtaken |= !waiting.isEmpty();
             waitingByHash.values().forEach(copies -> copies.forEach(PublishCommand::goesAhead));
             if (overtaken) {
                 log(Step.OVERTAKEN, 0);
             }
             waitingByHash.clear();
+            matched.clear();
             runReady();
             released.complete(null);
         }
@@ -194,14 +203,15 @@ public final class ForwardedPublishes {
     }
 
     private void runReady() {
-        while (!waiting.isEmpty() && !(isPaused() && waiting.getFirst() instanceof PublishCommand)) {
+        while (!waiting.isEmpty()
+                && (!isPaused() || !(waiting.getFirst() instanceof PublishCommand first) || matched.remove(first))) {
             waiting.removeFirst().run();
         }
     }
 
     /** Lets a direct publish pass or wait, or drops it because its forwarded copy came first. */
     Progress admit(PublishCommand command) {
-        overtaken |= !sourceCaughtUp && !isPaused();
+        overtaken |= !isPaused();
         if (regional || command.cameOnlyHere()) {
             if (isPaused()) {
                 waiting.add(command);
@@ -225,19 +235,22 @@ public final class ForwardedPublishes {
             command.goesAhead();
             return Progress.PASS;
         }
-        // The source forwards all of an atomic batch but its first message, which must be here before the others.
-        if (command.batch() != null && command.batch().sequence() <= 1) {
-            return Progress.PASS;
-        }
         waiting.add(command);
         waitingByHash.computeIfAbsent(hash, _ -> new ArrayDeque<>(1)).add(command);
         return Progress.WAIT;
     }
 
-    /** Whether a forwarded publish is new here. If its direct copy waits, that one runs in its place. */
+    /** Whether a forwarded publish is new here. If it has a direct copy, that one runs in its place. */
     private boolean isNew(PublishCommand forwarded) {
         long hash = hash(forwarded);
         ArrayDeque<PublishCommand> copies = waitingByHash.get(hash);
+        if (ownMark != MoveMark.NONE
+                && forwarded.moveMark() == ownMark
+                && copies == null
+                && balance.getOrDefault(hash, 0) <= 0) {
+            // Its direct copy is on its way, behind the earlier publishes of its connection.
+            return false;
+        }
         // A publish with the mark of an uncounted direct one is taken for a copy.
         boolean uncounted = uncountedMarks.contains(forwarded.moveMark())
                 && (copies != null || forwarded.moveMark() != MoveMark.NONE)
@@ -249,12 +262,10 @@ public final class ForwardedPublishes {
             }
             return first;
         }
-        PublishCommand direct = copies.remove();
+        matched.add(copies.remove());
         if (copies.isEmpty()) {
             waitingByHash.remove(hash);
         }
-        waiting.remove(direct);
-        direct.run();
         runReady();
         return false;
     }
@@ -338,7 +349,6 @@ public final class ForwardedPublishes {
             }
         }
         if (last || (caughtUp && !regional)) {
-            sourceCaughtUp = true;
             release();
         } else if (isPaused()) {
             pause();

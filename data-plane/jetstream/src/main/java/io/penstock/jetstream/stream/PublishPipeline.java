@@ -325,6 +325,10 @@ final class PublishPipeline {
         }
     }
 
+    void fence() {
+        writer.fence();
+    }
+
     /** See {@link StreamLeader#arrived}. */
     void arrived(boolean imported) {
         if (arrival == null) {
@@ -353,7 +357,9 @@ final class PublishPipeline {
         }
         if (moveQueue == null) {
             String id = writer.machine().generation() + "_" + loop.now();
-            moveQueue = new Interest(writer.account(), writer.group(), MoveMark.QUEUE_PREFIX + NatsHash.of(id));
+            String queue = MoveMark.QUEUE_PREFIX + NatsHash.of(id);
+            moveQueue = new Interest(writer.account(), writer.group(), queue);
+            arrival.joined(queue);
         }
         moveQueue.only(writer.machine().config().subjects().stream()
                 .collect(Collectors.toMap(Subjects::fromUtf8, _ -> (StreamHandler) _ -> {})));

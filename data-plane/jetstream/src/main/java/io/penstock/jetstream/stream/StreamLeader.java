@@ -356,7 +356,7 @@ public final class StreamLeader implements StreamEvents {
 
     /** Lets the stream rest, so that the other group can take all of it; completes once that is in the log. */
     public void fence(long version, CompletableFuture<byte[]> done) {
-        ownership.fence();
+        publishes.fence();
         features.stop();
         consumers.logProgress();
         group.propose(
@@ -422,7 +422,7 @@ public final class StreamLeader implements StreamEvents {
     @Override
     public void phaseChanged() {
         if (machine.phase() == Phase.FENCED) {
-            ownership.fence();
+            publishes.fence();
             features.stop();
         } else if (ownership.moving() && ownership.state() != Ownership.State.FORWARDING) {
             List<Incoming> waiting = ownership.unfence();

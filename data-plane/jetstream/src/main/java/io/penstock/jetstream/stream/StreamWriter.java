@@ -66,6 +66,12 @@ public final class StreamWriter {
         }
     }
 
+    /** Stops the writes for a move. Those that wait for the journal are parked first, so that later ones stay behind them. */
+    void fence() {
+        ownership.fence();
+        admission.withdraw(this).forEach(ownership::park);
+    }
+
     boolean owned() {
         return ownership.state() == Ownership.State.OWNED;
     }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.stream;
 
+import java.util.List;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ApplyResult;
@@ -79,6 +80,14 @@ public final class WriteAdmission {
         ArrayDeque<Incoming> due = new ArrayDeque<>(waiting);
         waiting.clear();
         due.forEach(Incoming::run);
+    }
+
+    /** Removes and returns what waits for one stream, in order. */
+    List<Incoming> withdraw(StreamWriter stream) {
+        List<Incoming> own =
+                waiting.stream().filter(command -> command.stream() == stream).toList();
+        waiting.removeIf(command -> command.stream() == stream);
+        return own;
     }
 
     /** This node leads no more: nobody here knows what will become of what waits. */

@@ -1,5 +1,9 @@
 package io.penstock.jetstream.move;
 
+import java.util.Arrays;
+import java.util.function.UnaryOperator;
+import io.penstock.jetstream.TestingMessage;
+import io.penstock.broker.internal.MoveMark;
 import static io.penstock.jetstream.TestingSimCluster.GROUP;
 import static io.penstock.jetstream.TestingSimCluster.OTHER;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
@@ -34,7 +38,7 @@ class MoveOrderTest {
         nodes = new TestingSimCluster(11, region);
         nodes.moveLeader("n1");
         nodes.moveOther("n2");
-        nodes.create("S", "\"subjects\":[\"s.>\"],\"no_ack\":" + noAck);
+        nodes.create("S", "\"subjects\":[\"s.>\"],\"allow_atomic\":true,\"no_ack\":" + noAck);
         nodes.lateness.put("n1", SECOND / 10);
         acks = nodes.new Inbox("acks.*");
     }
@@ -278,6 +282,107 @@ class MoveOrderTest {
         nodes.moveOther("n3");
         publishForASecond();
         assertSomeFailAndTheRestIsInOrder();
+    }
+
+    @Test
+    void keepsOrderWhenTheSourcesLeaderChangesBeforeItHasForwarded() {
+        start("");
+        nodes.lateness.put("n1", SECOND);
+        nodes.lateness.put("n3", SECOND);
+        moveAndPublishThree();
+        nodes.moveLeader("n3");
+        publishForASecond();
+        assertStoredInOrderAfter(4 * SECOND);
+    }
+
+    /** The target gets the source's next piece without its publishes. */
+    private void loseTheNextPiece() {
+        nodes.questions.rewrite = request -> {
+            if (PeerQuestion.decode(request).kind() != PeerQuestion.Kind.PASS_ON) {
+                return request;
+            }
+            nodes.questions.rewrite = UnaryOperator.identity();
+            long generation = nodes.nodes.get("n2").stream("S").machine().generation();
+            return Arrays.copyOf(request, PeerQuestion.Kind.PASS_ON.encode(OTHER, generation, 0).length + 1);
+        };
+    }
+
+    @Test
+    void keepsOrderWhenAForwardedPieceIsLost() {
+        start("");
+        moveAndPublishThree();
+        loseTheNextPiece();
+        publishForASecond();
+        assertStoredInOrderAfter(SECOND);
+    }
+
+    /** Brings a publish to one node, as a route does that lags behind the others. */
+    private void deliverAt(String node, int number, int mark) {
+        byte[] payload = Integer.toString(number).getBytes(UTF_8);
+        nodes.router.deliverAt(node, new TestingMessage("s.x", "acks." + number, new byte[0], payload).marked(mark));
+    }
+
+    @Test
+    void aForwardedCopyDoesNotPassAnEarlierPublishOnASlowRouteToTheTarget() {
+        start("");
+        AtomicInteger mark = new AtomicInteger();
+        nodes.router.client("outside").subscribe("s.x", message -> mark.set(message.moveMark()));
+        moveAndPublishThree();
+        nodes.cluster.runUntil(() -> acks.messages.size() == 3, SECOND);
+        loseTheNextPiece();
+        for (String node : List.of("n1", "n2")) {
+            for (int number : List.of(4, 5)) {
+                deliverAt(node, number, mark.get());
+                nodes.cluster.run(SECOND / 100);
+            }
+        }
+        sent = 5;
+        assertStoredInOrderAfter(SECOND);
+    }
+
+    @Test
+    void failsAPublishThatASlowRouteBringsToTheSourceAfterItHasCaughtUp() {
+        start("");
+        nodes.move("S", OTHER);
+        nodes.cluster.runUntil(() -> nodes.nodes.get("n2").stream("S") != null, 10 * SECOND);
+        sent = 2;
+        deliverAt("n2", 2, MoveMark.NONE);
+        nodes.questions.rewrite = request -> {
+            long generation = nodes.nodes.get("n2").stream("S").machine().generation();
+            byte[] caughtUp = PeerQuestion.Kind.PASS_ON.encode(OTHER, generation, PublishForwarder.CAUGHT_UP);
+            if (Arrays.mismatch(request, caughtUp) == caughtUp.length) {
+                deliverAt("n1", 1, MoveMark.NONE);
+                deliverAt("n1", 2, MoveMark.NONE);
+            }
+            return request;
+        };
+        assertSomeFailAndTheRestIsInOrder();
+    }
+
+    @Test
+    void keepsOrderOfPublishesThatWaitForTheSourcesJournalAtTheFence() {
+        start("");
+        nodes.rooms.get("n1").behind = true;
+        nodes.move("S", OTHER);
+        publishUntil(() -> nodes.nodes.get("n2").stream("S") != null);
+        nodes.rooms.get("n1").behind = false;
+        assertStoredInOrderAfter(SECOND);
+    }
+
+    @Test
+    void anAtomicBatchStaysBehindPublishesThatWaitAtTheSource() {
+        moveUnderLoad("", SECOND / 10);
+        nodes.send(
+                "s.x",
+                "acks." + ++sent,
+                "",
+                "Nats-Batch-Id",
+                "b",
+                "Nats-Batch-Sequence",
+                "1",
+                "Nats-Batch-Commit",
+                "1");
+        assertStoredInOrderAfter(SECOND);
     }
 
     @Test

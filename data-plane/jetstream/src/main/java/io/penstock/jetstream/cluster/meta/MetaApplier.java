@@ -215,6 +215,7 @@ final class MetaApplier {
         if (!fits) {
             return false;
         }
+        listener.moveEnds(before);
         StreamConfig config = state.desired(before);
         StreamAssignment after = placed(before, config, before.target(), index, "");
         put(before, new StreamEntry(after, JetStreamJson.write(config), null));

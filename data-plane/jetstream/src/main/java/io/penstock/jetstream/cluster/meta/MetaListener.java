@@ -12,6 +12,9 @@ public interface MetaListener {
 
     default void stream(StreamAssignment stream) {}
 
+    /** A move is about to end. Unlike the others, this is called before the state shows it. */
+    default void moveEnds(StreamAssignment stream) {}
+
     default void removed(String account, String stream, long generation) {}
 
     /** The change just before has this audit event. */

@@ -416,6 +416,20 @@ class ResendSimulationTest {
     }
 
     @Test
+    void publishesStayNumberedWhileTheSourceOfAMoveToOneReplicaMayListen() {
+        start(1, 3, "");
+        StreamLeaders leaders = cluster.members.get(HOME).traffic.leaders;
+        ask("STREAM.UPDATE.S", "{'name':'S','subjects':['S.>'],'num_replicas':1}");
+        cluster.nodes.runUntil(() -> leaders.find("A", "S.a").leader().term() == 0, 10 * SECOND);
+
+        assertThat(leaders.find("A", "S.a").keepsRequests()).isTrue();
+        cluster.nodes.run(29 * SECOND);
+        assertThat(leaders.find("A", "S.a").keepsRequests()).isTrue();
+        cluster.nodes.run(2 * SECOND);
+        assertThat(leaders.find("A", "S.a").keepsRequests()).isFalse();
+    }
+
+    @Test
     void aPublishThatIsLostOnAnOpenRouteIsSentAgain() {
         start(1, 3, "");
         remoteLeader();
