@@ -1,6 +1,5 @@
 package io.penstock.jetstream;
 
-import io.penstock.jetstream.group.DiskSpace;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +14,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;

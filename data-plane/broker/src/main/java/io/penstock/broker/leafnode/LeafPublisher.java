@@ -140,6 +140,7 @@ final class LeafPublisher {
                     && mayUseHeaders(message)
                     && !isRestricted(message)) {
                 confineReply(message);
+                FastBatchAcks.removeAlias(message);
                 if (message.headersLength() > 0 && !account.isSystem()) {
                     MqttMarks.clearQueued(message.content().headers());
                     ForeignHeaders.confine(message.content(), message.queues().isRelayed() ? "" : account.name());

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.cluster;
 
-import io.penstock.jetstream.stream.ForwardedPublishes;
 import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.internal.RequestId;
 import io.penstock.broker.internal.StreamLeaders;
@@ -18,6 +17,7 @@ import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.state.source.Failover;
+import io.penstock.jetstream.stream.ForwardedPublishes;
 import io.penstock.jetstream.stream.StreamSubscriptions;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -222,7 +222,10 @@ public final class ClusterLeaders implements StreamLeaders {
 
         @Override
         public boolean keepsRequests() {
-            return solo == null || !assignment.target().isEmpty() || isRemoteBucket || (!justMoved.isEmpty() && justMoved.containsKey(key));
+            return solo == null
+                    || !assignment.target().isEmpty()
+                    || isRemoteBucket
+                    || (!justMoved.isEmpty() && justMoved.containsKey(key));
         }
 
         @Override

@@ -1,12 +1,12 @@
 package io.penstock.jetstream.stream;
 
-import java.util.List;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.ArrayDeque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 
 /**

@@ -1,23 +1,23 @@
 package io.penstock.jetstream.move;
 
-import java.util.Arrays;
-import java.util.function.UnaryOperator;
-import io.penstock.jetstream.TestingMessage;
-import io.penstock.broker.internal.MoveMark;
 import static io.penstock.jetstream.TestingSimCluster.GROUP;
 import static io.penstock.jetstream.TestingSimCluster.OTHER;
 import static io.penstock.jetstream.TestingSimCluster.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.internal.MoveMark;
+import io.penstock.jetstream.TestingMessage;
 import io.penstock.jetstream.TestingSimCluster;
 import io.penstock.jetstream.TestingSimCluster.Inbox;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.storage.StreamStore;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

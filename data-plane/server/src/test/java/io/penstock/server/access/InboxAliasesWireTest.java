@@ -44,7 +44,7 @@ class InboxAliasesWireTest {
         tenant.start(List.of("nothing"));
         tenant.addUser(
                 "other",
-                List.of("echo", "forward", "counter", "namer", "nobody", "late", "fast", "$JS.ACK.S.others.>"),
+                List.of("echo", "forward", "counter", "namer", "nobody", "late", "fast.*", "$JS.ACK.S.others.>"),
                 INBOXES);
         tenant.addUser("reader", List.of("echo", "s", API + "CONSUMER.CREATE.S.>"), INBOXES);
         tenant.addUser(
@@ -68,6 +68,10 @@ class InboxAliasesWireTest {
         tenant.startEdge("edge-other", 2, "other");
         tenant.startEdge("edge-reader", 3, "reader");
         tenant.startEdge("edge-puller", 4, "puller");
+        tenant.startEdge("edge-store", 5, "a");
+        try (TestingClient edge = tenant.connect("edge-store", "a")) {
+            edge.stream("EDGE", "'subjects':['fast.edge'],'allow_batched':true");
+        }
         backend = tenant.connect("e0", "a");
         Connection service = backend.nats();
         service.createDispatcher(request -> service.publish(request.getReplyTo(), request.getData()))
@@ -80,6 +84,7 @@ class InboxAliasesWireTest {
         }
         backend.stream("S", "'subjects':['s'],'placement':{'tags':['e0']}");
         backend.publish("s", 1, 1);
+        backend.stream("FAST", "'subjects':['fast.hub'],'allow_batched':true,'placement':{'tags':['e0']}");
         backend.stream("BIG", "'subjects':['big'],'placement':{'tags':['e0']}");
         for (int i = 0; i < BIG_MESSAGES; i++) {
             service.jetStream().publish("big", new byte[256 << 10]);
@@ -284,12 +289,26 @@ class InboxAliasesWireTest {
         puller.close();
     }
 
+    @ParameterizedTest
+    @CsvSource({"e0, fast.hub", "edge-other, fast.hub", "e0, fast.edge", "w, fast.edge", "edge-other, fast.edge"})
+    void aFastBatchKeepsTheIdThatItsInboxGivesIt(String node, String subject) throws Exception {
+        Connection publisher = user(node, "other");
+        TestingSites.await(subject, () -> publisher.request(subject, null, Duration.ofSeconds(2)) != null);
+        String inbox = nextInbox();
+        Subscription acks = publisher.subscribe(inbox + ".>");
+        assertThat(echo(publisher, acks, inbox + ".1", "ready")).isEqualTo("ready");
+        publisher.publish(subject, inbox + ".10.fail.1.2.$FI", new byte[0]);
+
+        assertThat(text(acks.nextMessage(PATIENCE))).contains("\"batch\":\"t" + inboxes + "\",\"count\":1}");
+        publisher.close();
+    }
+
     @Test
-    void aFastBatchKeepsTheIdThatItsInboxGivesIt() throws Exception {
-        backend.stream("FAST", "'subjects':['fast'],'allow_batched':true,'placement':{'tags':['e0']}");
-        Connection publisher = user("e0", "other");
+    void aFastBatchKeepsItsIdThroughAnImportOfAnEdgeSitesStream() throws Exception {
+        Connection publisher = tenant.connect("e0", "b-preset").nats();
+        TestingSites.await("import", () -> publisher.request("a.fast.edge", null, Duration.ofSeconds(2)) != null);
         Subscription acks = publisher.subscribe("_INBOX.batch.>");
-        publisher.publish("fast", "_INBOX.batch.10.fail.1.2.$FI", new byte[0]);
+        publisher.publish("a.fast.edge", "_INBOX.batch.10.fail.1.2.$FI", new byte[0]);
 
         assertThat(text(acks.nextMessage(PATIENCE))).contains("\"batch\":\"batch\"");
         publisher.close();

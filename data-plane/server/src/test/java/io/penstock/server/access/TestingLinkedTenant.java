@@ -9,6 +9,7 @@ import io.penstock.claims.Export;
 import io.penstock.claims.Import;
 import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.Permissions;
+import io.penstock.claims.PresetMarks;
 import io.penstock.claims.ShareKind;
 import io.penstock.claims.SigningKey;
 import io.penstock.server.TestingClient;
@@ -97,6 +98,13 @@ final class TestingLinkedTenant implements AutoCloseable {
                 "a-preset",
                 a,
                 new Permissions(reads, new Permissions.Rules(List.of("_INBOX.>", "control.>"), List.of()), null));
+        identities.addUser(
+                "b-preset",
+                b,
+                new Permissions(
+                        new Permissions.Rules(List.of("a.fast.*"), List.of()),
+                        new Permissions.Rules(List.of(PresetMarks.SHARED_INBOX, PresetMarks.OWN_INBOXES), List.of()),
+                        null));
         List<SigningKey> managed = List.of(identities.addManagement());
         AccountLimits limits =
                 AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false));
