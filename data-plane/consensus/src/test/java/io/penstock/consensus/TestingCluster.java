@@ -398,6 +398,11 @@ public final class TestingCluster {
         return up && (cutPairs.isEmpty() || !cutPairs.contains(pair(a, b)));
     }
 
+    /** Whether a node's network refuses the caller, because the node is down. */
+    boolean refuses(String caller, String called) {
+        return nodes.containsKey(called) && !up(called) && !cutPairs.contains(pair(caller, called));
+    }
+
     /** Whether two nodes can exchange messages at this moment. */
     boolean talk(String a, String b) {
         return reachable(a, b) && node(a).pausedUntil <= now && node(b).pausedUntil <= now;

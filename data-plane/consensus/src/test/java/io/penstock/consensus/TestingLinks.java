@@ -115,6 +115,11 @@ final class TestingLinks implements PeerLinks {
     }
 
     @Override
+    public boolean stopped(String name) {
+        return cluster.refuses(node.name, name);
+    }
+
+    @Override
     public int version(String peer) {
         return up(peer) ? cluster.agreedVersion(node.name, peer) : 0;
     }

@@ -43,7 +43,9 @@ final class BrokerErrors {
         if (code == 10194 && said.contains("region")) {
             return of(ErrorCode.UNAVAILABLE, "The broker says: " + said + ". Try again when it is back.");
         }
-        if (said.contains("the archive is unavailable") || said.contains("uploads to the archive have stalled")) {
+        if (said.contains("the archive is unavailable")
+                || said.contains("uploads to the archive have stalled")
+                || (code == 10194 && said.contains("unreachable"))) {
             return of(ErrorCode.UNAVAILABLE, "The broker says: " + said + ".");
         }
         return switch (code) {

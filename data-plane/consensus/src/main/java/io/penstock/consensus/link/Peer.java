@@ -43,6 +43,7 @@ final class Peer {
     private final Map<Long, Waiting> waiting = new ConcurrentHashMap<>();
 
     private volatile LinkConnection connection;
+    private volatile boolean refusedLastCall;
 
     /** Whom to call; null host: only it may call us. */
     private String host;
@@ -69,6 +70,10 @@ final class Peer {
     boolean quiet() {
         LinkConnection present = connection;
         return present != null && present.silentNanos() > QUIET_NANOS;
+    }
+
+    boolean stopped() {
+        return refusedLastCall && connection == null;
     }
 
     int version() {
@@ -180,6 +185,7 @@ final class Peer {
         }
         waitMillis = FIRST_WAIT_MILLIS;
         tellRefusal = false;
+        refusedLastCall = false;
         lastComplaint = "";
         if (present == null) {
             LOG.info("link to {} is up, version {}", name, fresh.version());
@@ -234,6 +240,8 @@ final class Peer {
         LinkConnection made = links.newConnection(name);
         ChannelFuture connected = links.connect(host, port, made);
         connected.addListener(done -> {
+            refusedLastCall =
+                    done.cause() instanceof ConnectException && !(done.cause() instanceof ConnectTimeoutException);
             if (!done.isSuccess()) {
                 calling = false;
                 notConnected(done.cause());
@@ -264,7 +272,7 @@ final class Peer {
 
     private void notConnected(Throwable cause) {
         complain(String.valueOf(cause.getMessage()));
-        if (tellRefusal && cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException)) {
+        if (tellRefusal && refusedLastCall) {
             tellRefusal = false;
             links.tellRefused(name);
         }

@@ -40,6 +40,11 @@ public interface PeerLinks extends AutoCloseable {
         return false;
     }
 
+    /** Whether the peer refused the last connection, which means that its process is gone. */
+    default boolean stopped(String name) {
+        return false;
+    }
+
     /**
      * The version of the peer protocol agreed with a peer, see {@link VersionRange}; 0 while there is no link. A peer that
      * restarts may come back with another version.

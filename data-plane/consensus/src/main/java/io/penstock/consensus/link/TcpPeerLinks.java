@@ -171,6 +171,12 @@ public final class TcpPeerLinks implements PeerLinks {
     }
 
     @Override
+    public boolean stopped(String name) {
+        Peer peer = peers.get(name);
+        return peer != null && peer.stopped();
+    }
+
+    @Override
     public int version(String name) {
         Peer peer = peers.get(name);
         return peer == null ? 0 : peer.version();

@@ -221,9 +221,11 @@ class TcpPeerLinksTest {
         a.close();
         atB.expect("down a");
         atB.expect("refused a");
+        assertThat(b.stopped("a")).isTrue();
         TcpPeerLinks again = open(patient("a").withAddress("127.0.0.1", port));
         assertThat(again.port()).isEqualTo(port);
         atB.expect("up a");
+        assertThat(b.stopped("a")).isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +24,12 @@ class LaggingDeletionTest {
     private TestingMembers.Member leader;
 
     private void createOnALaggingNode(int replicas, long lagNanos) {
+        createAwayFromTheMetadataLeader(replicas);
+        cluster.nodes.deafen(leader.name, MetaMachine.GROUP);
+        var _ = cluster.nodes.loop(leader.name).schedule(lagNanos, cluster.nodes::heal);
+    }
+
+    private void createAwayFromTheMetadataLeader(int replicas) {
         cluster.awaitGroups(3);
         cluster.nodes.run(5 * SECOND);
         for (int i = 0; leader == null || leader == cluster.metaLeader(); i++) {
@@ -31,8 +38,6 @@ class LaggingDeletionTest {
             cluster.create(name, replicas, "");
             leader = cluster.members.get(cluster.leader(name));
         }
-        cluster.nodes.deafen(leader.name, MetaMachine.GROUP);
-        var _ = cluster.nodes.loop(leader.name).schedule(lagNanos, cluster.nodes::heal);
     }
 
     @ParameterizedTest
@@ -76,16 +81,71 @@ class LaggingDeletionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 3})
-    void afterALongerLagOnlyTheNextStreamOfTheNameWaits(int replicas) {
-        createOnALaggingNode(replicas, 2 * SECOND);
+    @ValueSource(ints = {0, 10})
+    void aStreamStaysWhileItsOnlyNodeIsCutOff(int seconds) {
+        createAwayFromTheMetadataLeader(1);
+        cluster.isolate(leader.name);
+        cluster.nodes.run(seconds * SECOND);
+
+        JsonNode refused = cluster.api("STREAM.DELETE." + name, "");
+
+        assertThat(Answers.error(refused)).isEqualTo(10194);
+        assertThat(refused.at("/error/description").asText()).contains(leader.name + " is unreachable");
+        cluster.heal();
+        cluster.nodes.run(10 * SECOND);
+        assertThat(Answers.error(cluster.info(name))).isZero();
+        assertThat(Answers.error(cluster.api("STREAM.DELETE." + name, ""))).isZero();
+    }
+
+    @Test
+    void aStreamStaysWhileAMajorityOfItsReplicasIsCutOff() {
+        TestingMembers five = new TestingMembers(86, 5, 5, "");
+        five.awaitGroups(3);
+        five.nodes.run(5 * SECOND);
+        String meta = five.metaLeader().name;
+        List<String> away = Answers.replicas(five.create("S", 3, "")).stream()
+                .filter(node -> !node.equals(meta))
+                .limit(2)
+                .toList();
+        for (String node : five.members.keySet()) {
+            away.stream().filter(_ -> !away.contains(node)).forEach(other -> five.nodes.cut(node, other));
+        }
+        five.nodes.run(10 * SECOND);
+
+        assertThat(Answers.error(five.api("STREAM.DELETE.S", ""))).isEqualTo(10194);
+    }
+
+    @Test
+    void theStreamOfANodeThatWasLostWithItsNetworkCanBeDeletedAfterThatNodesRemoval() {
+        createAwayFromTheMetadataLeader(1);
+        cluster.isolate(leader.name);
+        cluster.crash(leader.name, true);
+        cluster.nodes.run(20 * SECOND);
+        assertThat(Answers.error(cluster.api("STREAM.DELETE." + name, ""))).isEqualTo(10194);
+
+        cluster.system("SERVER.REMOVE", "{\"peer\":\"" + leader.name + "\",\"abandon_streams\":true}");
+
+        assertThat(Answers.error(cluster.api("STREAM.DELETE." + name, ""))).isZero();
+    }
+
+    @Test
+    void aDeletionIsNotConfirmedIfTheOnlyNodeIsCutOffBeforeItHearsOfIt() {
+        createOnALaggingNode(1, 60 * SECOND);
+        var _ = cluster.nodes.loop(leader.name).schedule(2 * SECOND, () -> cluster.isolate(leader.name));
+
+        assertThat(Answers.error(cluster.api("STREAM.DELETE." + name, ""))).isEqualTo(10194);
+    }
+
+    @Test
+    void afterALongerLagOfAReplicatedStreamOnlyTheNextStreamOfTheNameWaits() {
+        createOnALaggingNode(3, 2 * SECOND);
         var old = leader.host.stream(name);
 
         assertThat(cluster.api("STREAM.DELETE." + name, "").path("success").asBoolean())
                 .isTrue();
         assertThat(leader.host.stream(name)).isSameAs(old);
 
-        assertThat(Answers.error(cluster.create(name, 4 - replicas, ""))).isZero();
+        assertThat(Answers.error(cluster.create(name, 1, ""))).isZero();
         assertThat(leader.host.stream(name)).isNotSameAs(old);
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.cluster;
 
+import io.penstock.jetstream.cluster.meta.SoloNames;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.JetStreamLimits;
@@ -275,7 +276,7 @@ public final class ClusterChanges {
             StreamConfig config = machine.state().desired(stream);
             Trash.checkDelete(call, config);
             if (DeleteCondition.holds(call, config, GoTime.format(stream.created()))) {
-                commitDelete(change, stream);
+                deleteUnlessCutOff(change, stream);
                 return;
             }
             // A restored or adopted stream is older than its assignment, and its info shows its own time.
@@ -288,9 +289,23 @@ public final class ClusterChanges {
                         }
                         DeleteCondition.check(
                                 call, config, found.get(name).path("created").asText());
-                        commitDelete(change, stream);
+                        deleteUnlessCutOff(change, stream);
                     }));
         });
+    }
+
+    private void deleteUnlessCutOff(StreamChange change, StreamAssignment stream) {
+        lists.findCutOff(
+                stream,
+                nodes -> change.on(hosts.control(), _ -> {
+                    if (!nodes.isEmpty()) {
+                        throw JsError.STREAM_OFFLINE_REASON.raise(String.join(" and ", nodes)
+                                + (nodes.size() == 1 ? " is" : " are")
+                                + " unreachable and may still serve the stream; delete it once a node is back, or the"
+                                + " operator has removed that node");
+                    }
+                    commitDelete(change, stream);
+                }));
     }
 
     private void commitDelete(StreamChange change, StreamAssignment stream) {
@@ -305,17 +320,25 @@ public final class ClusterChanges {
     /** The account's next change waits, so that the old leader takes no publish for a new stream of the same name. */
     private void finishDelete(StreamChange change, StreamAssignment stream, boolean audited) {
         ApiCall call = change.call();
-        Runnable answer = new BoundedWait(hosts.control().loop(), () -> {
+        Runnable success = () -> {
             if (audited) {
                 Responder.successWithoutEvent(call, DELETE);
             } else {
                 Responder.success(call, DELETE);
             }
             call.account().advisories().stream("DELETED", stream.stream(), "delete");
-        });
-        lists.awaitUnserved(stream, () -> {
+        };
+        // A replicated stream's leader loses its lease if it is cut off. A stream's only node has none.
+        String only = SoloNames.node(stream.group());
+        Runnable answer = only == null ? new BoundedWait(hosts.control().loop(), success) : success;
+        lists.awaitUnserved(stream, unserved -> {
             change.end();
-            answer.run();
+            if (unserved || only == null) {
+                answer.run();
+            } else {
+                String cause = only + " is unreachable or slow, and serves the stream until it has caught up with the deletion";
+                Responder.error(call, DELETE, JsError.STREAM_OFFLINE_REASON.of(cause));
+            }
         });
     }
 

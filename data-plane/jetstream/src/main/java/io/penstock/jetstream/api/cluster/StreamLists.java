@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.cluster;
 
+import io.penstock.jetstream.cluster.meta.NodeEntry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -98,16 +99,48 @@ public final class StreamLists {
                 (infos, _) -> done.accept(infos != null && infos.has(MISSING + stream.stream())));
     }
 
-    /** Runs {@code done} once the leader of a deleted stream has stopped serving it, or a silent one has lost its role or link. */
-    void awaitUnserved(StreamAssignment stream, Runnable done) {
+    /**
+     * Finds the nodes that could go on serving a stream without hearing of its deletion: a majority of its replicas that
+     * neither answer nor have stopped. The list is empty if there is no such majority.
+     */
+    void findCutOff(StreamAssignment stream, Consumer<List<String>> done) {
+        String only = SoloNames.node(stream.group());
+        if (only == null) {
+            List<String> replicas = machine.state().replicas(stream.group());
+            List<String> silent = replicas.stream()
+                    .filter(node -> !rpc.hears(node) && !hasEnded(node))
+                    .toList();
+            done.accept(silent.size() > replicas.size() / 2 ? silent : List.of());
+            return;
+        }
+        rpc.ask(
+                only,
+                new PeerRequest.StreamInfos(stream.account(), List.of()),
+                TIMEOUT,
+                (infos, _) -> done.accept(infos != null || hasEnded(only) ? List.of() : List.of(only)));
+    }
+
+    /** A node that starts again serves no stream with one replica before it has caught up with the metadata. */
+    private boolean hasEnded(String node) {
+        NodeEntry entry = machine.state().node(node);
+        return rpc.stopped(node) || entry == null || entry.state() == NodeEntry.State.REMOVED;
+    }
+
+    /**
+     * Waits until the leader of a deleted stream has stopped serving it, or a silent one has lost its role or link.
+     *
+     * @param done hears whether the leader is known to have stopped
+     */
+    void awaitUnserved(StreamAssignment stream, Consumer<Boolean> done) {
         awaitUnserved(stream, hosts.control().loop().steady() + ClusterTimeouts.REQUEST_WAIT_NANOS, done);
     }
 
-    private void awaitUnserved(StreamAssignment stream, long deadline, Runnable done) {
+    private void awaitUnserved(StreamAssignment stream, long deadline, Consumer<Boolean> done) {
         GroupLoop loop = hosts.control().loop();
-        String leader = hosts.groups().leader(stream.group());
-        if (!rpc.online(leader) || loop.steady() >= deadline) {
-            done.run();
+        String only = SoloNames.node(stream.group());
+        String leader = only == null ? hosts.groups().leader(stream.group()) : only;
+        if (hasEnded(leader) || (only == null && !rpc.online(leader)) || loop.steady() >= deadline) {
+            done.accept(only != null && hasEnded(only));
             return;
         }
         PeerRequest.StreamInfos request = new PeerRequest.StreamInfos(stream.account(), List.of(stream.stream()));
@@ -115,7 +148,7 @@ public final class StreamLists {
             if (infos == null || infos.has(stream.stream())) {
                 var _ = loop.schedule(RECHECK_NANOS, () -> awaitUnserved(stream, deadline, done));
             } else {
-                done.run();
+                done.accept(true);
             }
         });
     }

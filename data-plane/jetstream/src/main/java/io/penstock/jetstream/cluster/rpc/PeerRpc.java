@@ -222,6 +222,11 @@ public final class PeerRpc {
         return node.equals(self) || (links.up(node) && !links.quiet(node));
     }
 
+    /** Whether a node's process is known to be gone. */
+    public boolean stopped(String node) {
+        return links.stopped(node);
+    }
+
     /** The peers there is a link to. Any thread. */
     public SortedSet<String> linked() {
         SortedSet<String> linked = new TreeSet<>(links.peers());
