@@ -2,6 +2,7 @@ package io.penstock.jetstream.account;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -49,6 +50,11 @@ public final class AuditOutbox {
         return Advisories.event(account.loopContext(), TYPE)
                 .put("account", account.name())
                 .put("action", action);
+    }
+
+    /** On the loop of {@code account}. */
+    public void publish(AccountContext account, AuditEvent event) {
+        publish(account, event.removal() ? Kind.OTHER_REMOVAL : Kind.OTHER, event.json());
     }
 
     /** On the loop of {@code account}. */

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.consumer.ConsumerChanges;
 import io.penstock.jetstream.api.consumer.ConsumerCreation;
@@ -38,7 +39,6 @@ import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.Redirects;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
-import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
@@ -197,14 +197,7 @@ public final class JsApi implements ApiHandler {
     @Override
     public void assigned(HostedAccount account, StreamAssignment assignment, StreamLeader stream, ApiError refused) {
         StreamAssignment.Request request = assignment.request();
-        ApiCall call = new ApiCall(
-                account,
-                request.subject(),
-                request.reply(),
-                Headers.NONE,
-                request.body(),
-                request.origin(),
-                account.host().loop().steady());
+        ApiCall call = ApiCall.of(account, request);
         String type = request.create() ? "stream_create_response" : "stream_update_response";
         if (refused != null) {
             LateReply.repeatIfUnheard(call, () -> Responder.error(type, refused));
@@ -220,7 +213,11 @@ public final class JsApi implements ApiHandler {
             fields.put("did_create", true);
         }
         LateReply.repeatIfUnheard(call, () -> Responder.encode(type, Responder.asAsked(call, fields)));
-        Responder.ok(call, type, fields);
+        if (stream.group().supports(ClusterFeature.SAFE_DEFAULTS)) {
+            Responder.okWithoutEvent(call, type, fields);
+        } else {
+            Responder.ok(call, type, fields);
+        }
         account.advisories().stream(
                 request.create() ? "CREATED" : "UPDATED", assignment.stream(), request.create() ? "create" : "modify");
     }

@@ -261,7 +261,7 @@ final class Batcher {
 
     /** The bytes that a record counts for: its length, or more when applying it takes longer than its length suggests. */
     private static int weight(byte[] record, Waiter waiter) {
-        int type = record[0];
+        int type = record[record[0] == RecordType.AUDITED.code() ? 1 : 0];
         if (waiter.storedBytes() > record.length) {
             return Math.max(record.length, (int) Math.min(FULL_BYTES, waiter.storedBytes()));
         }

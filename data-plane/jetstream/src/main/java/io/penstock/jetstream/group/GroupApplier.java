@@ -7,6 +7,7 @@ import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
@@ -279,7 +280,9 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
             StreamMachine machine = streams.get(stream);
             account = machine == null ? "" : machine.account();
         }
-        propose(account, record.raw(body, 0, body.length).toBytes(), waiter);
+        byte[] whole = record.raw(body, 0, body.length).toBytes();
+        AuditEvent event = supports(ClusterFeature.SAFE_DEFAULTS) ? waiter.takeAuditEvent() : null;
+        propose(account, event == null ? whole : event.wrap(whole), waiter);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.group;
 
 import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.AuditEvent;
 
 /** Who waits for a record to be applied. Called on the loop. */
 public interface Waiter {
@@ -18,6 +19,11 @@ public interface Waiter {
     /** The bytes that applying the record stores, where that may be far more than its length; else 0. It must not change. */
     default long storedBytes() {
         return 0;
+    }
+
+    /** Hands over the audit event of the record's change, for the log to publish. Null if there is none. */
+    default AuditEvent takeAuditEvent() {
+        return null;
     }
 
     /** The record came to a stream that is on its way to another group: nothing changed. */

@@ -2,6 +2,7 @@ package io.penstock.jetstream.host;
 
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.state.header.Headers;
 import java.util.function.Consumer;
 
@@ -37,6 +38,13 @@ public record ApiCall(
             MessageOrigin origin,
             long heard) {
         this(account, subject, reply, headers, body, origin, heard, CallScope.ACCOUNT, null, "");
+    }
+
+    /** A request that the metadata has passed on, as if it were heard now. */
+    public static ApiCall of(HostedAccount account, StreamAssignment.Request request) {
+        long now = account.host().loop().steady();
+        return new ApiCall(
+                account, request.subject(), request.reply(), Headers.NONE, request.body(), request.origin(), now);
     }
 
     /** The same request on the subject of the stream that has taken over a name. */

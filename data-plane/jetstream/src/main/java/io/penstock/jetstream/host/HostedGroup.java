@@ -3,6 +3,7 @@ package io.penstock.jetstream.host;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.account.Accounts;
+import io.penstock.jetstream.account.LoggedEvents;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.archive.Archiver;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -23,6 +24,7 @@ import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.jetstream.repair.RepairRequests;
 import io.penstock.jetstream.repair.Repairs;
 import io.penstock.jetstream.repair.ReplicaComparison;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.jetstream.state.CheckResult;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
@@ -50,6 +52,7 @@ public final class HostedGroup {
     private final ReplicaComparison comparison;
     private final Archiver archiver;
     private final QuorumWatch quorum;
+    private final LoggedEvents audit;
     private final StoreFactory stores;
     private final CheckpointParts parts;
     private final RepairCounts counts;
@@ -92,6 +95,8 @@ public final class HostedGroup {
                 this::transferLeadership);
         this.quorum = new QuorumWatch(
                 applier, account -> services.streams().apply(account).context().advisories());
+        this.audit = new LoggedEvents(
+                applier.loop(), account -> services.streams().apply(account).context());
         applier.streams().storedBytes().reportTo(new NodeUsage(services.accounts()), services.loop()::defer);
     }
 
@@ -364,6 +369,7 @@ public final class HostedGroup {
                 solo.roleChanged(HostedGroup.this);
             }
             quorum.roleChanged();
+            audit.leaderChanged(leading(), !log().leader().isEmpty());
             repairs.roleChanged();
         }
 
@@ -423,6 +429,11 @@ public final class HostedGroup {
                 context().streams().storedBytes().changed(stream);
                 return stream.work();
             });
+        }
+
+        @Override
+        public void audited(AuditEvent event) {
+            audit.applied(event);
         }
 
         @Override

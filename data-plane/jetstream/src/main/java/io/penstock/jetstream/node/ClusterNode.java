@@ -7,8 +7,11 @@ import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.jetstream.account.LoggedEvents;
 import io.penstock.jetstream.api.cluster.MetadataStreams;
+import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.ClusterCensus;
 import io.penstock.jetstream.cluster.ClusterLeaders;
@@ -45,6 +48,7 @@ import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.OnLoop;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.storage.disk.Disk;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -97,6 +101,7 @@ public final class ClusterNode implements ClusterMember {
     private final LeaderTransfers transfers;
     private final LoggedDeletions deletions;
     private final ClusterLeaders leaders;
+    private final LoggedEvents changes;
     private long ticks;
     private boolean stopped;
 
@@ -130,6 +135,8 @@ public final class ClusterNode implements ClusterMember {
         this.loop = control.loop();
         this.self = settings.name();
         this.deletions = new LoggedDeletions(control);
+        this.changes =
+                new LoggedEvents(loop, account -> control.account(account).context());
         MetaStore store = new MetaStore(disk, directory);
         this.machine = new MetaMachine(loop, store, writer, new Changes());
         this.streams = new MetadataStreams(machine);
@@ -343,6 +350,16 @@ public final class ClusterNode implements ClusterMember {
             parts.assignments().assigned(stream);
             parts.balancer().streamChanged(stream);
             streams.changed(stream.account(), stream.stream());
+            if (stream.request() != null && machine.state().supports(ClusterFeature.SAFE_DEFAULTS)) {
+                hosts.control().execute(() -> audit(stream));
+            }
+        }
+
+        private void audit(StreamAssignment stream) {
+            AuditEvent event = AuditEvents.ofAssignment(hosts.control().account(stream.account()), stream);
+            if (event != null) {
+                changes.applied(event);
+            }
         }
 
         @Override
@@ -372,6 +389,7 @@ public final class ClusterNode implements ClusterMember {
         public void role(Role role, String leader) {
             LOG.debug("metadata: {}, led by {}", role, leader.isEmpty() ? "nobody" : leader);
             deletions.leaderChanged(role == Role.LEADER, !leader.isEmpty());
+            hosts.control().execute(() -> changes.leaderChanged(role == Role.LEADER, !leader.isEmpty()));
             parts.balancer().leaderChanged();
             stores.checks().step();
             if (role == Role.LEADER) {

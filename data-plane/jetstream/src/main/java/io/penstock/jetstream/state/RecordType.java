@@ -67,6 +67,8 @@ public enum RecordType {
      * Another record, whose removal of messages may be left to {@link #CLEANUP} records. Body: its type, its body.
      */
     DEFERRED(27),
+    /** Another record with the {@link AuditEvent} of its change. It has no stream id. Body: its type, the event, its rest. */
+    AUDITED(59),
     /** Does one slice of a deferred removal, and forgets the message ids that have left the duplicate window. */
     CLEANUP(28),
     /** Stores messages of a mirror or source, and advances its position. Body: see {@link SourcedRecord}. */

@@ -44,6 +44,9 @@ public final class StreamSet {
         /** A stream has work to do between records: {@link StreamMachine#work} is to be called until it is done. */
         default void workPending(StreamMachine stream) {}
 
+        /** The record that was just applied has made a change with this event. */
+        default void audited(AuditEvent event) {}
+
         /** A check of the replicas was applied. */
         default void checked(CheckResult result) {}
     }
@@ -189,6 +192,9 @@ public final class StreamSet {
         ByteReader in = new ByteReader(bytes, offset, end);
         int code = in.u8();
         RecordType type = RecordType.of(code & ~RecordType.FLAGS);
+        if (type == RecordType.AUDITED) {
+            return audited(index, position, now, code & RecordType.FLAGS, in);
+        }
         if (type == RecordType.STREAM_CREATE) {
             return create(index * POSITIONS + position, now, in);
         }
@@ -240,6 +246,17 @@ public final class StreamSet {
             storedBytes.changed(stream);
             stream.archive().recordApplied(index, type == RecordType.ARCHIVE);
         }
+    }
+
+    private ApplyResult audited(long index, int position, long now, int flags, ByteReader in) {
+        ByteWriter record = new ByteWriter(256).u8(in.u8() | flags);
+        AuditEvent event = AuditEvent.read(in);
+        record.raw(in.array(), in.position(), in.end() - in.position());
+        ApplyResult result = apply(index, position, now, record.array(), 0, record.length());
+        if (AuditEvent.isDue(result)) {
+            listener.audited(event);
+        }
+        return result;
     }
 
     private ApplyResult change(RecordType type, StreamMachine stream, long now, ByteReader in) {

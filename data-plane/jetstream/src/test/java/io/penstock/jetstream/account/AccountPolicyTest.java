@@ -15,6 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the control plane sets for an account: a minimum of replicas, deletion protection, and the audit of changes. */
 class AccountPolicyTest {
@@ -290,6 +292,63 @@ class AccountPolicyTest {
                         .at("/client/user")
                         .asText())
                 .isEqualTo("u");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            3 | STREAM.PURGE.S      |                                                   | stream.purge S 0
+            3 | STREAM.MSG.DELETE.S | {"seq":1}                                         | stream.message_delete S 0
+            3 | CONSUMER.DELETE.S.d |                                                   | consumer.delete Sd 0
+            3 | CONSUMER.CREATE.S.e | {"stream_name":"S","config":{"durable_name":"e"}} | consumer.create Se 0
+            3 | CONSUMER.PAUSE.S.d  | {"pause_until":"2100-01-01T00:00:00Z"}            | consumer.update Sd 0
+            3 | CONSUMER.RESET.S.d  |                                                   | consumer.update Sd 0
+            3 | STREAM.UPDATE.S     | {"name":"S","num_replicas":3}                     | stream.update S 0
+            3 | STREAM.CREATE.T     | {"name":"T","num_replicas":3}                     | stream.create T 0
+            1 | STREAM.PURGE.S      |                                                   | stream.purge S 0
+            """)
+    void theEventOfAChangeOutlastsTheNodeThatWasToPublishIt(int replicas, String subject, String body, String event) {
+        TestingMembers c = cluster();
+        c.create("S", replicas, "");
+        c.publish("S.1", "x", "1");
+        c.createConsumer("S", "d", "");
+        c.runWithCheckpoints(40);
+        c.router.systemEvents.clear();
+        c.router.hearsSystemEvents = _ -> false;
+        assertThat(error(c.api(subject, body == null ? "" : body))).isZero();
+        String publisher = subject.matches("STREAM.(CREATE|UPDATE).*") ? c.metaLeader().name : c.leader("S");
+        c.crash(publisher, false);
+        c.router.hearsSystemEvents = _ -> true;
+        if (replicas == 1) {
+            c.restart(publisher);
+        }
+        c.nodes.run(10 * SECOND);
+
+        assertThat(summaries(c.router.systemEvents)).containsExactly(event);
+        assertThat(TestingSimNode.json(c.router.systemEvents.getFirst())
+                        .at("/client/user")
+                        .asText())
+                .isEqualTo("u");
+    }
+
+    @Test
+    void nextLeadersRepeatEventsWithTheirIdsAndInventNone() {
+        TestingMembers c = cluster();
+        c.create("S", 3, "");
+        c.api("STREAM.PURGE.S", "");
+        c.api("STREAM.MSG.DELETE.S", "{\"seq\":7}");
+        List<String> once = List.of("stream.create S 0", "stream.purge S 0", "stream.message_delete S 10057");
+        assertThat(summaries(c.router.systemEvents)).isEqualTo(once);
+
+        c.api("STREAM.LEADER.STEPDOWN.S", "");
+        c.nodes.run(5 * SECOND);
+        c.crash(c.metaLeader().name, false);
+        c.nodes.run(10 * SECOND);
+
+        assertThat(summaries(c.router.systemEvents)).hasSizeGreaterThan(4).hasSameElementsAs(once);
+        assertThat(c.router.systemEvents.stream()
+                        .map(event -> TestingSimNode.json(event).path("id"))
+                        .distinct())
+                .hasSize(3);
     }
 
     private static List<String> summaries(List<TestingSimNode.Message> events) {

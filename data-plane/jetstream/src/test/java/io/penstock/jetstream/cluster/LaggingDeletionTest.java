@@ -1,9 +1,9 @@
 package io.penstock.jetstream.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.ReadMarks;
 import io.penstock.jetstream.Answers;

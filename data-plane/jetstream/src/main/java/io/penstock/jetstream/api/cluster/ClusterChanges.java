@@ -1,6 +1,5 @@
 package io.penstock.jetstream.api.cluster;
 
-import io.penstock.jetstream.cluster.meta.SoloNames;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.JetStreamLimits;
@@ -23,6 +22,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.ApiCall;
@@ -336,7 +336,8 @@ public final class ClusterChanges {
             if (unserved || only == null) {
                 answer.run();
             } else {
-                String cause = only + " is unreachable or slow, and serves the stream until it has caught up with the deletion";
+                String cause = only
+                        + " is unreachable or slow, and serves the stream until it has caught up with the deletion";
                 Responder.error(call, DELETE, JsError.STREAM_OFFLINE_REASON.of(cause));
             }
         });

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.api.cluster;
 
-import io.penstock.jetstream.cluster.meta.NodeEntry;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -15,6 +14,7 @@ import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;

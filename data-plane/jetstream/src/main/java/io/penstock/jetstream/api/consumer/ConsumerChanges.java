@@ -63,7 +63,7 @@ public final class ConsumerChanges {
         long now = call.account().host().loop().now();
         long nanos = until.equals(GoTime.ZERO) ? 0 : Math.max(0, GoTime.nanos(until));
         byte[] body = new ByteWriter(48).text(name).varint(nanos).toBytes();
-        stream.group().propose(RecordType.CONSUMER_PAUSE, stream.id(), body, Calls.waiter(call, result -> {
+        Waiter waiter = Calls.waiter(call, result -> {
             if (result instanceof ApplyResult.Refused refused) {
                 Responder.refused(call, "consumer_pause_response", refused);
                 return;
@@ -75,8 +75,9 @@ public final class ConsumerChanges {
             }
             Responder.ok(call, "consumer_pause_response", fields);
             call.account().advisories().paused(streamName, name, paused, GoTime.format(until));
-            AuditEvents.consumer(call, "update", streamName, config);
-        }));
+        });
+        waiter = AuditEvents.withConsumerEvent(call, "update", streamName, config, waiter);
+        stream.group().propose(RecordType.CONSUMER_PAUSE, stream.id(), body, waiter);
     }
 
     public void reset(ApiCall call, String streamName, String name) throws InvalidJsonException {
@@ -102,7 +103,7 @@ public final class ConsumerChanges {
             return;
         }
         SourcingConsumers.skipMirrored(call, stream);
-        proposeReset(stream, consumer, request.seq(), request.unfinished(), Calls.waiter(call, result -> {
+        Waiter waiter = Calls.waiter(call, result -> {
             if (!(result instanceof ApplyResult.Count sequence)) {
                 Responder.error(call, RESET, JsError.CONSUMER_NOT_FOUND.of());
                 return;
@@ -112,9 +113,10 @@ public final class ConsumerChanges {
                         ? SourcingConsumers.identity(call, stream)
                         : Headers.NONE;
                 Responder.ok(call, RESET, headers, info.put("reset_seq", sequence.value()));
-                AuditEvents.consumer(call, "update", streamName, config);
             });
-        }));
+        });
+        waiter = AuditEvents.withConsumerEvent(call, "update", streamName, config, waiter);
+        proposeReset(stream, consumer, request.seq(), request.unfinished(), waiter);
     }
 
     /**

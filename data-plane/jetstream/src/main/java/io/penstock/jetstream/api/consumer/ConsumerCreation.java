@@ -393,6 +393,7 @@ public final class ConsumerCreation {
                 created(call, stream, id, config, action);
             }
         }));
+        waiter = AuditEvents.withConsumerEvent(call, action, stream.name(), config, waiter);
         Runnable release = reserve(stream, bytes);
         Named named = new Named(stream, id);
         boolean managed = config.metadata().containsKey(WorkerSettings.MANAGED_FIELDS_KEY)
@@ -425,7 +426,6 @@ public final class ConsumerCreation {
             if (!config.direct() || !stream.group().clustered()) {
                 stream.account().advisories().consumer("CREATED", stream.name(), id, action);
             }
-            AuditEvents.consumer(call, action, stream.name(), config);
         });
     }
 

@@ -6,6 +6,7 @@ import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.consumer.deadletter.DeadLetterWork;
 import io.penstock.jetstream.group.DeferredCleanup;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
@@ -104,16 +105,16 @@ final class ConsumerDeletion {
         // now.
         consumer.logProgress();
         byte[] body = new ByteWriter(32).text(name).toBytes();
-        DeferredCleanup.propose(
-                stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, Calls.waiter(call, result -> {
-                    if (result == ApplyResult.Status.DONE) {
-                        Responder.success(call, TYPE);
-                        call.account().advisories().consumer("DELETED", stream.name(), name, "delete");
-                        AuditEvents.consumer(call, "delete", stream.name(), config);
-                    } else {
-                        Responder.error(call, TYPE, JsError.CONSUMER_NOT_FOUND.of());
-                    }
-                }));
+        Waiter waiter = Calls.waiter(call, result -> {
+            if (result == ApplyResult.Status.DONE) {
+                Responder.success(call, TYPE);
+                call.account().advisories().consumer("DELETED", stream.name(), name, "delete");
+            } else {
+                Responder.error(call, TYPE, JsError.CONSUMER_NOT_FOUND.of());
+            }
+        });
+        waiter = AuditEvents.withConsumerEvent(call, "delete", stream.name(), config, waiter);
+        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, waiter);
         if (consumer.isClosing()) {
             // The log may refuse the record.
             stream.group().afterPending(call.account().name(), () -> consumer.setClosing(false));

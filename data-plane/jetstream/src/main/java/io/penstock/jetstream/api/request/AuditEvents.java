@@ -3,21 +3,29 @@ package io.penstock.jetstream.api.request;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.account.AuditOutbox;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiSubjects;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
 
 /**
  * Publishes what clients create, change and delete on {@code $SYS.ACCOUNT.<account>.JS.AUDIT} in the system account, for
- * the control plane's audit log. The node that answers a request publishes its event, unless the metadata's log
- * carries it. Called on the loop.
+ * the control plane's audit log. The log that carries a change also carries its event. For any other request, the node
+ * that answers publishes one. Called on the loop.
  */
 public final class AuditEvents {
     private static final String STREAM_DELETE = "stream.delete";
@@ -41,11 +49,61 @@ public final class AuditEvents {
      * @param error why it was refused, or null
      */
     public static void answered(ApiCall call, ApiError error) {
-        STREAM_ACTIONS.forEach((prefix, action) -> {
-            if (call.subject().startsWith(prefix)) {
-                publish(call, action, Subjects.toUtf8(ApiSubjects.stream(call.subject())), null, error);
+        String action = streamAction(call);
+        if (action != null) {
+            publish(call, action, streamOf(call), null, error);
+        }
+    }
+
+    /** Null unless the request is one to change a stream. */
+    private static String streamAction(ApiCall call) {
+        for (Map.Entry<String, String> action : STREAM_ACTIONS.entrySet()) {
+            if (call.subject().startsWith(action.getKey())) {
+                return action.getValue();
             }
-        });
+        }
+        return null;
+    }
+
+    private static String streamOf(ApiCall call) {
+        return Subjects.toUtf8(ApiSubjects.stream(call.subject()));
+    }
+
+    /** Adds the event of a request to change a stream to its record. Answer a success without an event. */
+    public static Waiter withStreamEvent(ApiCall call, Waiter waiter) {
+        return call.isPart() ? waiter : with(call, streamAction(call), streamOf(call), null, waiter);
+    }
+
+    /** As {@link #consumer}, for a change that is one record. */
+    public static Waiter withConsumerEvent(
+            ApiCall call, String verb, String stream, ConsumerConfig config, Waiter waiter) {
+        return config.durableName().isEmpty()
+                ? waiter
+                : with(call, "consumer." + verb, stream, config.durableName(), waiter);
+    }
+
+    private static Waiter with(ApiCall call, String action, String stream, String consumer, Waiter waiter) {
+        byte[] json = event(call, action, stream, consumer, null);
+        if (json == null) {
+            return waiter;
+        }
+        AccountContext account = call.account().context();
+        boolean removal = kind(action, null) != AuditOutbox.Kind.OTHER;
+        return new AuditedWaiter(account, new AuditEvent(account.name(), removal, json), waiter);
+    }
+
+    /** The event of a creation or update that the metadata has applied, or null. Every node gives it the same id. */
+    public static AuditEvent ofAssignment(HostedAccount account, StreamAssignment assignment) {
+        ApiCall call = ApiCall.of(account, assignment.request());
+        String action = streamAction(call);
+        ObjectNode event = action == null ? null : tree(call, action, streamOf(call), null, null);
+        if (event == null) {
+            return null;
+        }
+        String key = assignment.version() + " " + assignment.created() + " " + account.name() + " " + streamOf(call);
+        long seed = UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
+        event.put("id", Advisories.id(new Random(seed)));
+        return new AuditEvent(account.name(), false, JetStreamJson.write(event));
     }
 
     /** The event of a stream's deletion that is yet to be logged, or null if the request gives none. */
@@ -85,6 +143,11 @@ public final class AuditEvents {
     }
 
     private static byte[] event(ApiCall call, String action, String stream, String consumer, ApiError error) {
+        ObjectNode event = tree(call, action, stream, consumer, error);
+        return event == null ? null : JetStreamJson.write(event);
+    }
+
+    private static ObjectNode tree(ApiCall call, String action, String stream, String consumer, ApiError error) {
         // While there is no leader every node refuses the request, which would give one event per node.
         boolean unavailable = error != null && error.equals(JsError.CLUSTER_NOT_AVAIL.of());
         if (unavailable || call.management() || MqttStreams.isMqtt(stream)) {
@@ -106,7 +169,7 @@ public final class AuditEvents {
         if (error != null) {
             event.set("error", JetStreamJson.tree(error).put("description", cut(error.description())));
         }
-        return JetStreamJson.write(event);
+        return event;
     }
 
     private static String cut(String text) {

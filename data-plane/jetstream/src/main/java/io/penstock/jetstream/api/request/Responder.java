@@ -66,11 +66,12 @@ public final class Responder {
 
     /** As {@link #success}, for a change whose record carries its audit event. */
     public static void successWithoutEvent(ApiCall call, String type) {
-        reply(
-                call,
-                null,
-                Headers.NONE,
-                answer(type, null, JetStreamJson.object().put("success", true)));
+        okWithoutEvent(call, type, JetStreamJson.object().put("success", true));
+    }
+
+    /** As {@link #ok}, for a change of a stream whose record carries its audit event. */
+    public static void okWithoutEvent(ApiCall call, String type, ObjectNode fields) {
+        reply(call, null, Headers.NONE, answer(type, null, asAsked(call, fields)));
     }
 
     /** Tells why a record was refused; not that the stream is gone, in a cluster: who has it, or the metadata, knows. */

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Immediate;
 import io.penstock.jetstream.api.request.Requests;
@@ -104,7 +105,8 @@ public final class MessageRequests {
                 RecordType.MESSAGE_DELETE,
                 body,
                 () -> ApplyResult.Status.found(stream.machine().remove(request.seq(), null, erase)),
-                Calls.waiter(call, result -> deleted(call, stream, request.seq(), result)));
+                AuditEvents.withStreamEvent(
+                        call, Calls.waiter(call, result -> deleted(call, stream, request.seq(), result))));
     }
 
     private static void deleted(ApiCall call, StreamLeader stream, long sequence, ApplyResult result) {
@@ -112,7 +114,7 @@ public final class MessageRequests {
         if (result instanceof ApplyResult.Refused refused) {
             Responder.refused(call, type, refused);
         } else if (result == ApplyResult.Status.DONE) {
-            Responder.success(call, type);
+            Responder.successWithoutEvent(call, type);
         } else {
             Responder.error(call, type, absent(stream.machine(), sequence));
         }

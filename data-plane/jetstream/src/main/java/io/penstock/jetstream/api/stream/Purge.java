@@ -1,5 +1,7 @@
 package io.penstock.jetstream.api.stream;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.stream.SlicedRequest.Next;
 import io.penstock.jetstream.group.Waiter;
@@ -41,6 +43,9 @@ final class Purge implements SlicedRequest.Work {
     private long leftToKeep;
     private long purged;
     private boolean yielded;
+
+    /** Whether a record has the request's audit event. The first one does, so that a partial purge has it too. */
+    private boolean audited;
 
     /** The answer in place of success, or null. */
     private ApiError error;
@@ -154,7 +159,7 @@ final class Purge implements SlicedRequest.Work {
             return Next.DONE;
         }
         yielded = false;
-        record.propose(stream.group(), stream.machine(), new Waiter() {
+        Waiter waiter = new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 if (result instanceof ApplyResult.Refused refused) {
@@ -186,7 +191,10 @@ final class Purge implements SlicedRequest.Work {
                 request.end();
                 interrupted();
             }
-        });
+        };
+        boolean first = !audited && error == null;
+        audited |= first;
+        record.propose(stream.group(), stream.machine(), first ? AuditEvents.withStreamEvent(call, waiter) : waiter);
         return Next.WAIT;
     }
 
@@ -199,8 +207,11 @@ final class Purge implements SlicedRequest.Work {
     }
 
     private void answer() {
-        if (error == null) {
-            Responder.ok(call, TYPE, JetStreamJson.object().put("success", true).put("purged", purged));
+        ObjectNode fields = JetStreamJson.object().put("success", true).put("purged", purged);
+        if (audited) {
+            Responder.okWithoutEvent(call, TYPE, fields);
+        } else if (error == null) {
+            Responder.ok(call, TYPE, fields);
         } else {
             Responder.error(call, TYPE, error);
         }
