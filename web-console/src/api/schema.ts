@@ -20547,7 +20547,7 @@ export interface operations {
     deleteMessage: {
         parameters: {
             query?: {
-                /** @description Overwrite the bytes on disk. */
+                /** @description Overwrite the bytes on disk, also in the account's mirrors that allow deletions. Other copies stay, such as those in streams with sources. */
                 erase?: boolean;
                 /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. So does a change of a stream that has failed over. */
                 region?: components["parameters"]["StreamRegion"];

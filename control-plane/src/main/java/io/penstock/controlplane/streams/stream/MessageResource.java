@@ -69,7 +69,12 @@ public class MessageResource {
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("seq") String seq,
-            @QueryParam("erase") @Doc(value = "Overwrite the bytes on disk.", byDefault = "false") boolean erase,
+            @QueryParam("erase")
+                    @Doc(
+                            value =
+                                    "Overwrite the bytes on disk, also in the account's mirrors that allow deletions. Other copies stay, such as those in streams with sources.",
+                            byDefault = "false")
+                    boolean erase,
             @QueryParam("region") String region) {
         long number = sequence(seq);
         access.requireLive(access.show(account, stream, null), region);

@@ -3,8 +3,11 @@ package io.penstock.jetstream.sourcing;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
+import io.penstock.jetstream.state.cut.CutConfig;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
 import java.util.Map;
 
@@ -65,7 +68,7 @@ public final class MirrorReads {
     }
 
     void update() {
-        if (!stream.group().loopContext().distributed() || !answers(stream) || originAnswers()) {
+        if (!stream.group().loopContext().distributed() || !answers(stream) || originAnswers() || lacksPart()) {
             stop();
         } else {
             String subject =
@@ -81,6 +84,26 @@ public final class MirrorReads {
         StreamSource origin = stream.machine().config().mirror();
         return new StreamLookup(stream.group(), stream.account()).exists(origin.name())
                 && (origin.external() != null || !link.unreachable());
+    }
+
+    /**
+     * Whether the mirror is set up to hold only a part of an origin that is away. It would say that the rest does not exist. A
+     * shorter history does not count, because it has each subject's last message.
+     */
+    private boolean lacksPart() {
+        StreamConfig config = stream.machine().config();
+        StreamSource from = config.mirror();
+        StreamConfig origin =
+                from.external() == null ? new StreamLookup(stream.group(), stream.account()).config(from.name()) : null;
+        return origin != null
+                && (!from.filterSubject().isEmpty()
+                        || !from.subjectTransforms().isEmpty()
+                        || config.subjectTransform() != null
+                        || from.optStartSeq() > 1
+                        || from.optStartTime() != null
+                        || config.retention() != RetentionPolicy.LIMITS
+                        || CutConfig.hasLongerLimits(
+                                origin, config.toBuilder().maxMsgsPerSubject(-1).build()));
     }
 
     void stop() {

@@ -18,6 +18,7 @@ import io.penstock.jetstream.stream.PurgeRecord;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamStore;
@@ -25,7 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Asks a mirror's origin for its removals once a second. Every mirror erases what the origin has erased. One that
+ * Asks a mirror's origin for its removals, once a second unless it is a {@link QuietOrigin}. Every mirror erases what the origin has erased. One that
  * {@linkplain FollowingMirrors follows} also removes the rest. A mirror that keeps any of it may not answer for its origin.
  * It serves one configuration of the mirror. Owned by the loop.
  */
@@ -63,14 +64,31 @@ final class MirrorRemovals {
         return kept > 0 && kept >= mirror.store().state().firstSequence();
     }
 
+    /** Clients deny deletions in every bucket of keys, so there the setting does not count. */
+    static boolean mayDelete(StreamConfig mirror) {
+        return !mirror.denyDelete() || Failover.isBucket(mirror);
+    }
+
     void tick() {
+        pauseTicks = Math.max(0, pauseTicks - 1);
         if (waiting != null) {
             Answer answer = waiting;
             waiting = null;
             new Page(answer, hasCopied(answer) || link.isComplete()).step();
-        } else if (!busy && --pauseTicks <= 0) {
+        } else if (!busy && pauseTicks == 0 && !isCurrent()) {
             ask();
         }
+    }
+
+    private boolean isCurrent() {
+        QuietOrigin quiet = link.quietOrigin();
+        return quiet != null && quiet.feed() == feed;
+    }
+
+    private boolean renames() {
+        return config.subjectTransform() != null
+                || config.mirror().subjectTransforms().stream()
+                        .anyMatch(transform -> !transform.dest().isEmpty());
     }
 
     private boolean hasCopied(Answer answer) {
@@ -90,6 +108,8 @@ final class MirrorRemovals {
                     offset,
                     scope,
                     keepsRemoved(stream.machine()),
+                    renames(),
+                    link.frequentConsumer(),
                     config);
             String origin = stream.account()
                     .remote()
@@ -169,7 +189,7 @@ final class MirrorRemovals {
             List<byte[]> records = new ArrayList<>();
             try {
                 collect(records);
-            } catch (StorageException e) {
+            } catch (StorageException | JsException e) {
                 failed = true;
             }
             inFlight = records.size() + 1;
@@ -200,18 +220,12 @@ final class MirrorRemovals {
             }
         }
 
-        /** A filter names the origin's subjects. */
         private boolean applies() {
-            boolean renames = config.subjectTransform() != null
-                    || config.mirror().subjectTransforms().stream()
-                            .anyMatch(transform -> !transform.dest().isEmpty());
-            return (settled || removal.cause() != Removal.Cause.DISCARDED)
-                    && (removal.filter().isAll() || !renames);
+            return settled || removal.cause() != Removal.Cause.DISCARDED;
         }
 
         private boolean removes() {
-            // Clients deny deletions in every bucket of keys.
-            if (config.denyDelete() && !Failover.isBucket(config)) {
+            if (!mayDelete(config)) {
                 return false;
             }
             return removal.cause() == Removal.Cause.ERASED
@@ -228,9 +242,8 @@ final class MirrorRemovals {
                 return to;
             }
             if (erase || held == to) {
-                records.add(begin(RecordType.MESSAGE_DELETE)
-                        .varint(held)
-                        .bool(erase)
+                records.add(ErasureAdmission.admit(stream, held, erase)
+                        .write(begin(RecordType.MESSAGE_DELETE))
                         .toBytes());
                 return held;
             }

@@ -19,7 +19,8 @@ import io.penstock.storage.StorageException;
 
 /**
  * Ends a mirror's schedules that no longer wait in its origin, so that a promotion does not fire them. Their messages stay.
- * It compares the digests of both indexes once a second, and after a change asks about each schedule. Owned by the loop.
+ * It compares the digests of both indexes, and after a change asks about each schedule. It asks for the origin's digest once a
+ * second, unless a {@link QuietOrigin} has told it. Owned by the loop.
  *
  * <pre>
  *   request: origin's identity | mirror's last sequence | sequence*
@@ -57,16 +58,22 @@ public final class MirrorSchedules implements Waiter {
     }
 
     void tick() {
+        pauseTicks = Math.max(0, pauseTicks - 1);
         if (ended != null) {
             endOnceCopied();
         } else if (!busy
                 && !index.isEmpty()
-                && (from > 0 || --pauseTicks <= 0)
+                && (from > 0 || (pauseTicks == 0 && !isCompared()))
                 && link.originIdentity() != null
                 && !StreamRole.of(stream.machine().config()).isStandby()
                 && stream.group().supports(ClusterFeature.SAFE_DEFAULTS)) {
             ask();
         }
+    }
+
+    private boolean isCompared() {
+        QuietOrigin quiet = link.quietOrigin();
+        return quiet != null && index.digest(quiet.schedules()) == compared;
     }
 
     private long last() {

@@ -6,11 +6,14 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.Cut;
 import io.penstock.jetstream.state.CutRecord;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.cut.Erasures;
 import io.penstock.jetstream.state.cut.RemovalLog;
+import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.text.StreamBirth;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamState;
@@ -21,7 +24,8 @@ import java.util.NavigableMap;
 
 /**
  * Tells the mirrors of the account what a stream has removed. A new feed begins with the deletions that the stream has
- * recorded and with the gaps in its store, so a mirror keeps no position in them. Owned by the loop.
+ * recorded and with the gaps in its store, so a mirror keeps no position in them. A feed lasts while its mirror asks, or
+ * gets heartbeats that say that there is nothing to ask for. Owned by the loop.
  */
 public final class RemovalFeeds implements StreamFeature {
     private static final int PAGE_BYTES = 64 << 10;
@@ -33,6 +37,10 @@ public final class RemovalFeeds implements StreamFeature {
     private final StreamMachine machine;
     private final Map<String, Feed> byMirror = new HashMap<>();
     private GroupLoop.Timer timer;
+
+    /** Whether the next sweep comes within {@link #SWEEP_NANOS}. */
+    private boolean sweepsSoon;
+
     private boolean running;
     private long charged;
 
@@ -41,7 +49,8 @@ public final class RemovalFeeds implements StreamFeature {
         final long since;
         final RemovalLog log;
         long confirmed;
-        long askedAt;
+        long usedAt;
+        String consumer = "";
 
         Feed(long id, long since, RemovalLog log) {
             this.id = id;
@@ -73,6 +82,16 @@ public final class RemovalFeeds implements StreamFeature {
         sweep();
     }
 
+    @Override
+    public void removed(long sequence, String subject) {
+        sweepSoon();
+    }
+
+    @Override
+    public void purged() {
+        sweepSoon();
+    }
+
     /** Answers a {@link RemovalRequest}. */
     public static LetterReply answer(StreamLeader stream, byte[] body) {
         RemovalFeeds feeds = stream.feature(RemovalFeeds.class);
@@ -101,12 +120,10 @@ public final class RemovalFeeds implements StreamFeature {
             feed.log.confirm((int) (request.offset() - feed.confirmed));
             feed.confirmed = request.offset();
         }
-        feed.askedAt = stream.group().loop().steady();
-        if (timer == null) {
-            sweep();
-        }
-        if (!machine.features().deletions().exists()
-                && !StreamRole.of(machine.config()).isStandby()) {
+        feed.usedAt = stream.group().loop().steady();
+        nameConsumer(feed, request.consumer());
+        sweepSoon();
+        if (mustRecordDeletions()) {
             stream.write(CutRecord.recordDeletions(stream.id()), 0, Waiter.NOBODY);
         }
         boolean scanning = feed.log.length() >= PAGE_BYTES || feed.log.scan(machine.store());
@@ -120,10 +137,36 @@ public final class RemovalFeeds implements StreamFeature {
                 page);
     }
 
+    private boolean mustRecordDeletions() {
+        return !machine.features().deletions().exists()
+                && !StreamRole.of(machine.config()).isStandby();
+    }
+
+    private void nameConsumer(Feed feed, String consumer) {
+        Cut.removalsOf(machine).addToHeartbeats(feed.consumer, null);
+        feed.consumer = consumer;
+        if (!consumer.isEmpty()) {
+            Cut.removalsOf(machine).addToHeartbeats(consumer, () -> heartbeat(feed));
+        }
+    }
+
+    private String heartbeat(Feed feed) {
+        if (!feed.log.isEmpty() || feed.log.mustScan() || feed.log.overflown() || mustRecordDeletions()) {
+            return "";
+        }
+        feed.usedAt = stream.group().loop().steady();
+        return new QuietOrigin(feed.id, machine.features().schedules().digest(0)).lines();
+    }
+
     private Feed open(RemovalRequest request, StreamState state) {
-        RemovalLog log = request.scope() == RemovalRequest.Scope.ERASURES
-                ? Cut.removalsOf(machine).openForErasures()
-                : Cut.removalsOf(machine).openForMirror(state.lastSequence(), unproven(machine));
+        RemovalLog log = Cut.removalsOf(machine)
+                .openForMirror(request.mirror(), request.content(), state.lastSequence(), unproven(machine));
+        byte[] ofOrigin = machine.features().standby().dormant(StateKind.ERASURES.name());
+        if (ofOrigin != null) {
+            Erasures erasures = new Erasures();
+            erasures.decode(new ByteReader(ofOrigin));
+            erasures.replay(log);
+        }
         machine.features().deletions().replay(0, log);
         long since = machine.isVolatile()
                 ? stream.identitySince()
@@ -150,17 +193,32 @@ public final class RemovalFeeds implements StreamFeature {
     private void close(String mirror) {
         Feed feed = byMirror.remove(mirror);
         if (feed != null) {
+            nameConsumer(feed, "");
             Cut.removalsOf(machine).close(feed.log);
         }
     }
 
-    /** Drops the feeds that nobody asks, and charges the others. */
+    private void sweepSoon() {
+        if (!sweepsSoon && !byMirror.isEmpty()) {
+            scheduleSweep(SWEEP_NANOS);
+        }
+    }
+
+    private void scheduleSweep(long nanos) {
+        if (timer != null) {
+            timer.cancel();
+        }
+        timer = byMirror.isEmpty() ? null : stream.group().loop().schedule(nanos, this::sweep);
+        sweepsSoon = timer != null && nanos <= SWEEP_NANOS;
+    }
+
+    /** Drops the feeds that nobody uses, and charges the others. */
     private void sweep() {
         GroupLoop loop = stream.group().loop();
         long bytes = 0;
         for (String mirror : List.copyOf(byMirror.keySet())) {
             Feed feed = byMirror.get(mirror);
-            if (loop.steady() - feed.askedAt > MAX_IDLE_NANOS) {
+            if (loop.steady() - feed.usedAt > MAX_IDLE_NANOS) {
                 close(mirror);
             } else {
                 bytes += FEED_BYTES + feed.log.memoryBytes();
@@ -170,9 +228,6 @@ public final class RemovalFeeds implements StreamFeature {
             stream.account().shared().memory().charge(bytes - charged);
             charged = bytes;
         }
-        if (timer != null) {
-            timer.cancel();
-        }
-        timer = byMirror.isEmpty() ? null : loop.schedule(SWEEP_NANOS, this::sweep);
+        scheduleSweep(MAX_IDLE_NANOS);
     }
 }

@@ -3,6 +3,7 @@ package io.penstock.jetstream.sourcing;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.state.cut.CutConfig;
 import io.penstock.jetstream.state.cut.Removal;
+import io.penstock.jetstream.state.cut.RemovalLog;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -17,6 +18,8 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * @param feed the one that answered last, or 0
  * @param offset how many bytes of that feed the mirror is done with
  * @param keeps whether the mirror holds messages that the origin has removed
+ * @param renames whether the mirror stores messages under other subjects
+ * @param consumer the name of the mirror's consumer, whose heartbeats may be a {@link QuietOrigin}; empty for none
  * @param limits the mirror's own
  */
 record RemovalRequest(
@@ -27,6 +30,8 @@ record RemovalRequest(
         long offset,
         Scope scope,
         boolean keeps,
+        boolean renames,
+        String consumer,
         StreamConfig limits) {
 
     /** Which removals the mirror wants. The order is part of the format. */
@@ -35,6 +40,13 @@ record RemovalRequest(
         ALL,
         /** All, for a mirror that is a bucket. */
         BUCKET
+    }
+
+    RemovalLog.Content content() {
+        if (scope == Scope.ERASURES) {
+            return RemovalLog.Content.ERASURES;
+        }
+        return renames ? RemovalLog.Content.ALL_BY_SEQUENCE : RemovalLog.Content.ALL;
     }
 
     /**
@@ -100,6 +112,8 @@ record RemovalRequest(
                 .varint(offset)
                 .u8(scope.ordinal())
                 .bool(keeps)
+                .bool(renames)
+                .text(consumer)
                 .int64(limits.maxAge())
                 .int64(limits.maxMsgs())
                 .int64(limits.maxBytes())
@@ -118,6 +132,8 @@ record RemovalRequest(
                 in.varint(),
                 Scope.values()[in.u8()],
                 in.bool(),
+                in.bool(),
+                in.text(),
                 StreamConfig.builder()
                         .maxAge(in.int64())
                         .maxMsgs(in.int64())

@@ -68,6 +68,9 @@ final class Session implements CopyHandler {
     /** Whether the last thing heard was a request of flow control. */
     private boolean awaitsFlow;
 
+    /** Null unless the last thing heard was such a heartbeat. */
+    private QuietOrigin quiet;
+
     private boolean woken;
     private boolean ended;
 
@@ -118,6 +121,7 @@ final class Session implements CopyHandler {
         }
         heard = true;
         awaitsFlow = false;
+        quiet = null;
         boolean needed = delivery.streamSequence > packed
                 && delivery.time > copiedUntil
                 && requests.asksFor(message.subject())
@@ -203,6 +207,7 @@ final class Session implements CopyHandler {
             return ended;
         }
         heard = true;
+        quiet = QuietOrigin.read(headers);
         String request = reply;
         if (reply == null) {
             String last = Headers.value(headers, "Nats-Last-Consumer");
@@ -273,6 +278,10 @@ final class Session implements CopyHandler {
 
     ConsumerRequest.Created consumer() {
         return consumer;
+    }
+
+    synchronized QuietOrigin quietOrigin() {
+        return quiet;
     }
 
     synchronized boolean awaitsFlow() {

@@ -9,6 +9,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.Set;
@@ -323,6 +324,18 @@ final class SourceLink {
 
     String originIdentity() {
         return originIdentity;
+    }
+
+    /** Null unless the last thing heard was such a heartbeat. */
+    QuietOrigin quietOrigin() {
+        return session == null ? null : session.quietOrigin();
+    }
+
+    /** The name of the consumer if it sends a heartbeat each second; else empty. */
+    String frequentConsumer() {
+        return session == null || quietTicks > 0
+                ? ""
+                : Subjects.toUtf8(session.consumer().name());
     }
 
     /** Whether it hears the origin, and has stored all that it knows of. */

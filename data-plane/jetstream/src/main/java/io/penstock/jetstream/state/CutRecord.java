@@ -429,13 +429,13 @@ public final class CutRecord {
             // A cut of the first record types has these kinds too, but replicas of that time ignored them.
             boolean known = switch (kind) {
                 case DELETIONS, RECEIVERS -> standby.kept().isPresent();
-                case FINISHED_JOBS -> stream.messages().safeRules();
+                case FINISHED_JOBS, ERASURES -> stream.messages().safeRules();
                 case UNCLAIMED -> standby.dormant(KNOWS_UNCLAIMED) != null;
                 default -> true;
             };
             byte[] encoded = known ? standby.dormant(kind.name()) : null;
             // Schemas that were bound to the standby stay, because the control plane counts their generations.
-            if (encoded != null && !features.has(kind)) {
+            if (encoded != null && (kind == StateKind.ERASURES || !features.has(kind))) {
                 features.of(kind).decode(new ByteReader(encoded));
             }
         }

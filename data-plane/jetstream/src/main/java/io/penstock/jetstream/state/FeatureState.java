@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.archive.ArchiveMap;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.cut.Deletions;
 import io.penstock.jetstream.state.cut.Epochs;
+import io.penstock.jetstream.state.cut.Erasures;
 import io.penstock.jetstream.state.cut.Receivers;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.FinishedJobs;
@@ -40,6 +41,7 @@ public final class FeatureState {
     private final RecentPublishes recent = new RecentPublishes();
     private final Outbox outbox = new Outbox();
     private final FinishedJobs finishedJobs = new FinishedJobs();
+    private final Erasures erasures = new Erasures();
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
 
@@ -56,6 +58,7 @@ public final class FeatureState {
     /** Makes no call through the interface, because the sizes are read for every batch of publishes. */
     public boolean has(StateKind kind) {
         return switch (kind) {
+            case ERASURES -> erasures.exists();
             case FINISHED_JOBS -> finishedJobs.exists();
             case OUTBOX -> outbox.exists();
             case RECENT_PUBLISHES -> !recent.isEmpty();
@@ -76,6 +79,7 @@ public final class FeatureState {
 
     public OptionalState of(StateKind kind) {
         return switch (kind) {
+            case ERASURES -> erasures;
             case FINISHED_JOBS -> finishedJobs;
             case OUTBOX -> outbox;
             case RECENT_PUBLISHES -> recent;
@@ -103,6 +107,7 @@ public final class FeatureState {
             case SCHEMAS -> schemas.set(0, new byte[0]);
             case POSITIONS -> positions.clear();
             case PRODUCERS -> producers.clear();
+            case ERASURES -> erasures.clear();
             case FINISHED_JOBS -> finishedJobs.clear();
             case OUTBOX, EPOCHS, RECENT_PUBLISHES, IMPORT_PARTS, MQTT_SESSIONS, STANDBY, ARCHIVE, SCHEDULES ->
                 throw new IllegalArgumentException(kind + " is never dormant");
@@ -185,6 +190,10 @@ public final class FeatureState {
 
     public Deletions deletions() {
         return deletions;
+    }
+
+    public Erasures erasures() {
+        return erasures;
     }
 
     public StandbyState standby() {

@@ -82,7 +82,7 @@ public final class RecordApplier {
             case SCHEDULED -> ScheduleRecord.apply(stream, now, in);
             case STREAM_UPDATE -> update(stream, in);
             case PURGE -> purge(stream, in);
-            case MESSAGE_DELETE -> Status.found(stream.remove(in.varint(), null, in.bool()));
+            case MESSAGE_DELETE -> DeleteRecord.read(in).apply(stream);
             case CONSUMER_PUT -> putConsumer(consumers, now, in);
             case CONSUMER_DELETE -> Status.found(consumers.remove(in.text()));
             case CONSUMER_RESET -> reset(consumers, in);

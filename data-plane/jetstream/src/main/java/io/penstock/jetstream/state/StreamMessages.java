@@ -45,7 +45,7 @@ final class StreamMessages {
     private final ExpiryIndex expiry = new ExpiryIndex();
     private final LostSequences lost = new LostSequences();
 
-    private final RemovalLogs removals = new RemovalLogs();
+    private final RemovalLogs removals;
     private final ForgottenSubjects forgotten;
     private final FeatureState features;
     private Map<String, Source> sources = Map.of();
@@ -75,6 +75,7 @@ final class StreamMessages {
         this.searches = searches;
         this.forgotten = new ForgottenSubjects(store);
         this.features = new FeatureState(store, (subject, sequence) -> remove(sequence, subject, false));
+        this.removals = new RemovalLogs(features.erasures());
     }
 
     void configure(StreamConfig next) {
@@ -201,6 +202,19 @@ final class StreamMessages {
         if (held) {
             features.deletions().add(config, cause, sequence, sequence, SubjectFilter.ALL);
             forgotten.removedFrom(subject);
+        }
+        return held;
+    }
+
+    /** Erases a message at a client's request, and remembers that for the mirrors; see {@link DeleteRecord}. */
+    boolean erase(long sequence, long confirmed) {
+        boolean held = remove(sequence, null, Removal.Cause.ERASED);
+        if (held) {
+            features.erasures().add(sequence);
+            features.erasures().forget(confirmed);
+            features.deletions().add(config, Removal.Cause.DELETED, sequence, sequence, SubjectFilter.ALL);
+            forgotten.removedFrom(null);
+            changed = true;
         }
         return held;
     }
@@ -480,7 +494,7 @@ final class StreamMessages {
 
     /** What only this replica remembers of removals. */
     long removalBytes() {
-        return removals.memoryBytes() + forgotten.memoryBytes();
+        return forgotten.memoryBytes();
     }
 
     LostSequences lost() {

@@ -9,7 +9,7 @@ import io.penstock.jetstream.TestingFailover;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.state.cut.Deletions;
-import io.penstock.jetstream.state.cut.RemovalLogs;
+import io.penstock.jetstream.state.cut.Erasures;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.text.StreamBirth;
@@ -278,14 +278,22 @@ class StandbyStateTest extends TestingFailover {
 
     @Test
     void manyErasuresReachAStandbyWithHistoryAfterTheOriginsRestart() {
-        mirrored("S", ",'max_msgs':5000");
-        int count = RemovalLogs.MAX_ERASURES + 10;
+        mirrored("S", ",'max_msgs':10000");
+        int count = 8_000;
         publish(west, 1, count);
         settle();
         regions.cut(eastRegion);
         IntStream.rangeClosed(1, count).forEach(i -> west.ok("STREAM.MSG.DELETE.S", "{'seq':" + i + "}"));
         restartOriginAndHeal();
         assertThat(east.messages("M")).isZero();
+
+        publish(west, 1, 1);
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':" + (count + 1) + "}");
+        Erasures left = westRegion.hosts.all().getFirst().account("A").stream("S")
+                .machine()
+                .features()
+                .erasures();
+        assertThat(left.count() - left.forgotten()).as("not forgotten").isEqualTo(Erasures.MIN_KEPT);
     }
 
     private void send(String subject, String payload, String... headers) {
@@ -326,20 +334,18 @@ class StandbyStateTest extends TestingFailover {
         assertThat(payloads(eastRegion, "M")).containsExactly("1", "2");
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aStandbyWithoutHistorySaysWhenItHasMissedAnErasure(boolean erase) {
-        mirrored("S", "");
+    @Test
+    void aStandbyGetsAnErasureBehindMoreDeletionsThanTheOriginRemembers() {
+        mirrored("S", ",'max_msgs':200");
         String prefix = "s." + "x".repeat(Deletions.MAX_BYTES / 150);
         IntStream.range(0, 200).forEach(i -> west.json(prefix + i, "x"));
         settle();
         regions.cut(eastRegion);
-        west.ok("STREAM.MSG.DELETE.S", "{'seq':1,'no_erase':" + !erase + "}");
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':1}");
         IntStream.range(1, 200).forEach(i -> west.ok("STREAM.PURGE.S", "{'filter':'" + prefix + i + "'}"));
         restartOriginAndHeal();
-        assertThat(east.messages("M")).isZero();
-        assertThat(east.info("M").at("/failover/error").asText().contains("missed more erasures"))
-                .isEqualTo(erase);
+        assertThat(east.info("M").at("/state/first_seq").asLong()).isGreaterThan(1);
+        assertThat(east.info("M").at("/failover/error").asText()).doesNotContain("erasures");
     }
 
     private void restartOriginAndHeal() {

@@ -11,6 +11,8 @@ import io.penstock.jetstream.TestingMembers;
 import io.penstock.jetstream.TestingSimNode.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mirrors in a cluster with its metadata. */
 class ClusterSourcingTest {
@@ -18,12 +20,16 @@ class ClusterSourcingTest {
 
     /** Answers the node of the origin, which has one replica. */
     private String mirrorOfAStreamOnOneNode() {
+        return mirrorOfAStreamOnOneNode("'mirror':{'name':'O'}");
+    }
+
+    private String mirrorOfAStreamOnOneNode(String config) {
         cluster.awaitGroups(3);
         cluster.nodes.run(30 * SECOND);
         String originNode = cluster.create("O", 1, json("'allow_direct':true"))
                 .at("/cluster/leader")
                 .asText();
-        JsonNode mirror = cluster.api("STREAM.CREATE.M", json("{'name':'M','num_replicas':3,'mirror':{'name':'O'}}"));
+        JsonNode mirror = cluster.api("STREAM.CREATE.M", json("{'name':'M','num_replicas':3," + config + "}"));
         assertThat(mirror.at("/config/mirror_direct").asBoolean()).isTrue();
         cluster.publish("O.a", "1", "1");
         cluster.nodes.run(SECOND);
@@ -89,6 +95,25 @@ class ClusterSourcingTest {
         cluster.nodes.run(10 * SECOND);
         Message got = cluster.request(cluster.router, SECOND, "$JS.API.DIRECT.GET.O.O.a", "");
         assertThat(got == null ? "" : got.payload()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'mirror':{'name':'O','filter_subject':'O.b'}",
+                "'mirror':{'name':'O','subject_transforms':[{'src':'O.>','dest':'M.>'}]}",
+                "'mirror':{'name':'O','opt_start_seq':2}",
+                "'mirror':{'name':'O'},'max_msgs':1"
+            })
+    void aMirrorOfAPartDoesNotSayThatAKeyIsMissing(String config) {
+        String originNode = mirrorOfAStreamOnOneNode(config);
+        cluster.publish("O.b", "2", "2");
+        cluster.nodes.run(SECOND);
+        cluster.crash(originNode, true);
+        cluster.nodes.run(30 * SECOND);
+
+        Message got = cluster.request(cluster.router, SECOND, "$JS.API.DIRECT.GET.O.O.a", "");
+        assertThat(got == null ? "503" : got.status()).startsWith("503");
     }
 
     @Test

@@ -9,11 +9,14 @@ import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.Cut;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.cut.Erasures;
 import io.penstock.jetstream.state.cut.Removal;
+import io.penstock.jetstream.state.cut.RemovalLog;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +46,7 @@ class MirrorRemovalsTest {
     /** The sequences whose bytes a stream has overwritten. */
     private List<Long> erased(String stream) {
         var logs = Cut.removalsOf(node.stream(stream).machine());
-        var log = logs.openForErasures();
+        var log = logs.openForMirror("test", RemovalLog.Content.ERASURES, 0, new TreeMap<>());
         List<Long> sequences = new ArrayList<>();
         for (ByteReader in = new ByteReader(log.page(1 << 10)); in.hasMore(); ) {
             sequences.add(Removal.read(in).from());
@@ -117,6 +120,65 @@ class MirrorRemovalsTest {
         assertThat(node.payloads("FOLLOWER")).containsExactly("c", "e");
     }
 
+    private void suspend(String mirror, String config, boolean suspended) {
+        node.update(mirror, config + ",'metadata':{'penstock.suspended':'" + suspended + "'}");
+    }
+
+    private void publish(int messages) {
+        for (int i = 0; i < messages; i++) {
+            node.publish("o.x", "x");
+        }
+    }
+
+    private void delete(int from, int to, boolean erase) {
+        for (int sequence = from; sequence <= to; sequence++) {
+            api("STREAM.MSG.DELETE.O", "{'seq':" + sequence + ",'no_erase':" + !erase + "}");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anErasureReachesABackupThatIsManyDeletionsBehind(boolean othersErased) {
+        origin("");
+        node.create("M", MIRROR);
+        publish(8_000);
+        assertThat(settled("M")).hasSize(8_005);
+        suspend("M", MIRROR, true);
+        delete(2, 2, true);
+        delete(6, 8_005, othersErased);
+        node.checkpoint();
+        node.crash();
+
+        suspend("M", MIRROR, false);
+        node.loop.advance(3 * SECOND);
+        assertThat(node.payloads("M").subList(0, 4)).containsExactly("a", "c", "d", "e");
+        assertThat(node.payloads("M").size()).isEqualTo(othersErased ? 4 : 8_004);
+    }
+
+    @Test
+    void anErasureIsRefusedWhileAMirrorIsTooManyBehind() {
+        int most = Erasures.MAX_UNCONFIRMED;
+        origin("");
+        node.create("M", MIRROR);
+        node.create("AUDIT", MIRROR + ",'deny_delete':true" + SUSPENDED);
+        publish(most);
+        node.loop.advance(3 * SECOND);
+        suspend("M", MIRROR, true);
+        delete(1, most, true);
+
+        assertThat(node.api("STREAM.MSG.DELETE.O", json("{'seq':" + (most + 1) + "}"))
+                        .at("/error/description")
+                        .asText())
+                .startsWith("mirror M is 50000 erasures behind");
+        delete(most + 2, most + 2, false);
+        suspend("M", MIRROR, false);
+        assertThat(settled("M").size()).isEqualTo(5);
+        delete(most + 1, most + 1, true);
+        assertThat(settled("M").size()).isEqualTo(4);
+        Erasures left = node.stream("O").machine().features().erasures();
+        assertThat(left.count() - left.forgotten()).isEqualTo(Erasures.MIN_KEPT);
+    }
+
     @Test
     void aBucketsMirrorLosesExpiredKeysAndPurgedChunks() {
         node.create("KV_b", "'subjects':['k.*'],'allow_msg_ttl':true,'max_age':60000000000,'deny_delete':true");
@@ -136,6 +198,56 @@ class MirrorRemovalsTest {
         assertThat(node.payloads("OBJ_m")).hasSize(3);
         node.loop.advance(60 * SECOND);
         assertThat(node.payloads("KV_m")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'mirror':{'name':'O','subject_transforms':[{'src':'o.*','dest':'m.{{wildcard(1)}}'}]}",
+                "'mirror':{'name':'O'},'subject_transform':{'src':'o.*','dest':'m.{{wildcard(1)}}'}"
+            })
+    void aPurgeBySubjectReachesAMirrorThatRenamesSubjects(String renaming) {
+        origin("");
+        node.create("BACKUP", renaming);
+        node.create("FOLLOWER", renaming + ",'mirror_direct':true");
+        node.loop.advance(2 * SECOND);
+        api("STREAM.PURGE.O", "{'filter':'o.b'}");
+        assertThat(settled("BACKUP")).hasSize(5);
+        assertThat(MirrorReads.answers(node.stream("BACKUP"))).isFalse();
+        assertThat(node.payloads("FOLLOWER")).containsExactly("a", "c", "d", "e");
+
+        suspend("FOLLOWER", renaming + ",'mirror_direct':true", true);
+        api("STREAM.PURGE.O", "{'filter':'o.d'}");
+        node.crash();
+        suspend("FOLLOWER", renaming + ",'mirror_direct':true", false);
+        assertThat(settled("FOLLOWER")).containsExactly("a", "c", "e");
+    }
+
+    @Test
+    void anIdleMirrorAsksNothingAndStillHearsOfRemovals() {
+        origin(",'max_msgs':100,'allow_msg_schedules':true");
+        node.publish("o.later", "job", "Nats-Schedule", "@every 1h", "Nats-Schedule-Target", "o.run");
+        node.create("BACKUP", MIRROR);
+        node.create("FOLLOWER", FOLLOWER);
+        node.loop.advance(5 * SECOND);
+        var requests = node.inbox("$JS.API.STREAM.LETTERS.>");
+        node.loop.advance(100 * SECOND);
+        assertThat(requests.messages).isEmpty();
+
+        // A new feed would report these gaps as the work of limits, which this follower keeps.
+        api("STREAM.PURGE.O", "{'seq':3}");
+        assertThat(settled("FOLLOWER")).containsExactly("c", "d", "e", "job");
+        api("STREAM.MSG.DELETE.O", "{'seq':4}");
+        api("STREAM.PURGE.O", "{'filter':'o.later'}");
+        assertThat(settled("BACKUP")).containsExactly("a", "b", "c", "e", "job");
+        assertThat(node.stream("BACKUP").machine().features().schedules().size())
+                .isZero();
+        assertThat(requests.messages).isNotEmpty();
+
+        node.loop.advance(3 * SECOND);
+        requests.messages.clear();
+        node.loop.advance(10 * SECOND);
+        assertThat(requests.messages).isEmpty();
     }
 
     @Test

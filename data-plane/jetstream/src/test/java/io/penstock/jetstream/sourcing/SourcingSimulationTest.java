@@ -15,6 +15,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
+import io.penstock.storage.SubjectState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Mirrors, sources, counters and schedules on three nodes that die, are cut off and lead in turn, while origins and copies
  * move between groups. Every message is copied once and in order, and every schedule fires once for each time.
- * The mirror allows TTLs only from some step on, and must end with the messages of its origin.
+ * The mirror allows TTLs only from some step on, and must end with the messages of its origin, which erases some.
  */
 @Tag("generated")
 class SourcingSimulationTest {
@@ -117,7 +118,7 @@ class SourcingSimulationTest {
         }
 
         private void step() {
-            switch (random.nextInt(28)) {
+            switch (random.nextInt(30)) {
                 case 0, 1, 2, 3 -> publish("log." + random.nextInt(2));
                 case 4, 5, 6 -> publish("queue");
                 case 7, 8 -> count();
@@ -132,6 +133,7 @@ class SourcingSimulationTest {
                     nodes.cluster.disturb(random.nextBoolean() ? TestingSimCluster.GROUP : TestingSimCluster.OTHER);
                 case 23 -> faults.compare();
                 case 24 -> faults.late();
+                case 25, 26 -> erase();
                 default -> faults.move(List.copyOf(STREAMS.keySet()).get(random.nextInt(STREAMS.size())));
             }
         }
@@ -163,6 +165,15 @@ class SourcingSimulationTest {
             String value = "v" + values;
             send(subject, value, "Nats-TTL", subject.equals("log.1") && random.nextBoolean() ? "5s" : "");
             published.computeIfAbsent(subject, _ -> new ArrayList<>()).add(value);
+        }
+
+        /** No source copies this subject, so only the mirror has to follow. */
+        private void erase() {
+            StreamLeader log = nodes.stream("LOG");
+            SubjectState held = log == null ? null : log.machine().store().subject("log.1");
+            if (held != null) {
+                nodes.request(SECOND / 2, "$JS.API.STREAM.MSG.DELETE.LOG", json("{'seq':" + held.lastSequence() + "}"));
+            }
         }
 
         private void count() {

@@ -60,6 +60,11 @@ public final class TestingStates {
 
     private static Consumer<StreamMachine> sample(StateKind kind, String subject) {
         return switch (kind) {
+            case ERASURES ->
+                stream -> {
+                    apply(stream, TestingRecords.publish(subject + "i", ""));
+                    var _ = new DeleteRecord(stream.store().state().lastSequence(), true, 0).apply(stream);
+                };
             case FINISHED_JOBS ->
                 stream -> {
                     stream.features().finishedJobs().add(1);

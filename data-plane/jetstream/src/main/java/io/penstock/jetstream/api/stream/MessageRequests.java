@@ -8,7 +8,9 @@ import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.sourcing.ErasureAdmission;
 import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.DeleteRecord;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -98,13 +100,12 @@ public final class MessageRequests {
         if (stream.machine().config().denyDelete()) {
             throw JsError.STREAM_MSG_DELETE_FAILED.raise("message delete not permitted");
         }
-        boolean erase = !request.noErase();
-        byte[] body = new ByteWriter(16).varint(request.seq()).bool(erase).toBytes();
+        DeleteRecord record = ErasureAdmission.admit(stream, request.seq(), !request.noErase());
         Immediate.propose(
                 stream,
                 RecordType.MESSAGE_DELETE,
-                body,
-                () -> ApplyResult.Status.found(stream.machine().remove(request.seq(), null, erase)),
+                record.write(new ByteWriter(16)).toBytes(),
+                () -> record.apply(stream.machine()),
                 AuditEvents.withStreamEvent(
                         call, Calls.waiter(call, result -> deleted(call, stream, request.seq(), result))));
     }

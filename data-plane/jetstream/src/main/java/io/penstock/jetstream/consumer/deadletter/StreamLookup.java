@@ -42,6 +42,17 @@ public record StreamLookup(GroupContext group, AccountContext account) {
                 || account.remote().formerNames().holder(name) != null;
     }
 
+    /** The configuration of the stream that has this name or has taken it over, in any region; null if there is none. */
+    public StreamConfig config(String formerName) {
+        String name = account.remote().formerNames().resolve(formerName);
+        if (group.assignments() == null) {
+            StreamDirectory.Entry entry = account.shared().directory().get(name);
+            return entry == null ? account.remote().config(name) : entry.config();
+        }
+        StreamAssignment found = group.assignments().get(account.name(), name);
+        return found == null ? account.remote().config(name) : found.config();
+    }
+
     /** Whether the stream is in this region. */
     public boolean existsHere(String name) {
         return group.assignments() == null

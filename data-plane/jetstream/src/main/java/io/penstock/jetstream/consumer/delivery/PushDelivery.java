@@ -10,6 +10,7 @@ import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.loop.OnLoop;
+import io.penstock.jetstream.state.Cut;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
@@ -256,7 +257,9 @@ final class PushDelivery {
             }
             if (active) {
                 String stalled = requestSubject.isEmpty() ? "" : "Nats-Consumer-Stalled: " + requestSubject + "\r\n";
-                outlet.status(authority, subject, null, Outgoing.idleHeartbeat(progress.live(), stalled));
+                String forMirror = Cut.removalsOf(context.machine())
+                        .heartbeatLines(progress.live().name());
+                outlet.status(authority, subject, null, Outgoing.idleHeartbeat(progress.live(), stalled + forMirror));
                 if (requestSubject.isEmpty() && (onTheirWay > window || awaitsAcks(1))) {
                     requestAnswer();
                 }

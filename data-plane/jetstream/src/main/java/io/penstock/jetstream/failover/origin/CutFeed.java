@@ -67,7 +67,7 @@ final class CutFeed {
         this.machine = stream.machine();
         this.loop = stream.group().loop();
         this.session = first.session();
-        this.removals = Cut.removalsOf(machine).open(first.last());
+        this.removals = Cut.removalsOf(machine).open(first.standby(), first.last());
         Deletions deletions = machine.features().deletions();
         // Without a cut of this origin, the standby's count may be that of another stream.
         deletions.replay(first.cut() == 0 || first.deletions() == CutRequest.UNKNOWN ? 0 : first.deletions(), removals);

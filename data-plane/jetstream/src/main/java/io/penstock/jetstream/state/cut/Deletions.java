@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The latest deletions, erasures and filtered purges that clients asked of an origin. A new leader's scan could not tell them from
+ * The latest deletions and filtered purges that clients asked of an origin. A new leader's scan could not tell them from
  * the work of limits, which a standby may keep as extra history. A stream records them from the first request of a standby or mirror on.
+ * An erasure counts as a deletion here, unless its record did not add it to the {@link Erasures}.
  */
 public final class Deletions implements OptionalState {
     /** Beyond this size the oldest quarter is forgotten. A deletion takes 4 to 11 bytes, and a purge also its filter. */

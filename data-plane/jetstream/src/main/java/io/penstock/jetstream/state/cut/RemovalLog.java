@@ -23,14 +23,28 @@ public final class RemovalLog {
 
     private static final int RANGE_BYTES = 72;
 
-    private final long scanEnd;
-    private final Removal.Cause least;
+    /** Which removals a log has. */
+    public enum Content {
+        ERASURES,
+        ALL,
+        /** All, but the gaps that a removal by subject has left stand for it. The reader's subjects are other ones. */
+        ALL_BY_SEQUENCE
+    }
+
+    private final Content content;
     private final boolean forMirror;
+    private final Erasures erasures;
 
     /** The ends of the ranges that the scan leaves out, by their beginnings. */
     private final NavigableMap<Long, Long> unproven;
 
     private long scanned;
+    private long scanEnd;
+
+    /** The range that the next scan covers. It ends at 0 while none is due. */
+    private long rescanFrom = Long.MAX_VALUE;
+
+    private long rescanTo;
     private ByteWriter entries = new ByteWriter(16);
     private int scanBytes;
     private boolean overflown;
@@ -44,21 +58,30 @@ public final class RemovalLog {
     private long runFrom;
     private long runTo;
 
-    public RemovalLog(long horizon) {
+    /** The stream had made so many erasures when the log handed out all of its {@link #offeredBytes}. */
+    private long offeredErasures;
+
+    private int offeredBytes;
+    private long confirmedErasures;
+
+    /** A standby's log. */
+    RemovalLog(long horizon, Erasures erasures) {
         this.horizon = horizon;
         this.scanEnd = horizon;
-        this.least = Removal.Cause.DISCARDED;
+        this.content = Content.ALL;
+        this.erasures = erasures;
         this.forMirror = false;
         this.unproven = Collections.emptyNavigableMap();
     }
 
-    /** A mirror's log. {@code least} is the weakest cause that it takes. */
-    RemovalLog(long scanEnd, Removal.Cause least, NavigableMap<Long, Long> unproven) {
+    /** A mirror's log. */
+    RemovalLog(Content content, long last, NavigableMap<Long, Long> unproven, Erasures erasures) {
         this.horizon = Long.MAX_VALUE;
-        this.scanEnd = scanEnd;
-        this.least = least;
+        this.scanEnd = content == Content.ERASURES ? 0 : last;
+        this.content = content;
+        this.erasures = erasures;
         this.forMirror = true;
-        this.unproven = unproven;
+        this.unproven = content == Content.ERASURES ? Collections.emptyNavigableMap() : unproven;
     }
 
     /** Notes a purge without a filter, which only a standby takes for the work of limits. */
@@ -74,7 +97,12 @@ public final class RemovalLog {
     void add(Removal.Cause cause, long from, long to, SubjectFilter filter) {
         long end = Math.min(to, horizon);
         overflown |= entries.length() - scanBytes > MAX_BYTES;
-        if (from > end || overflown || cause.compareTo(least) < 0) {
+        if (from > end || overflown || (content == Content.ERASURES && cause != Removal.Cause.ERASED)) {
+            return;
+        }
+        if (content == Content.ALL_BY_SEQUENCE && !filter.isAll()) {
+            rescanFrom = Math.min(rescanFrom, from);
+            rescanTo = Math.max(rescanTo, end);
             return;
         }
         if (filter.isAll() && cause == runCause && from == runTo + 1) {
@@ -101,6 +129,12 @@ public final class RemovalLog {
     /** Scans one slice of the store; returns whether more is left. */
     public boolean scan(StreamStore store) {
         endRun();
+        if (scanned >= scanEnd && rescanTo > 0) {
+            scanned = Math.max(0, rescanFrom - 1);
+            scanEnd = rescanTo;
+            rescanFrom = Long.MAX_VALUE;
+            rescanTo = 0;
+        }
         int before = entries.length();
         for (long left = SCANNED_PER_SLICE; left > 0 && scanned < scanEnd; left -= LOOKUP_COST) {
             long from = scanned + 1;
@@ -118,7 +152,11 @@ public final class RemovalLog {
             }
         }
         scanBytes += entries.length() - before;
-        return scanned < scanEnd;
+        return mustScan();
+    }
+
+    public boolean mustScan() {
+        return scanned < scanEnd || rescanTo > 0;
     }
 
     private void writeGap(long first, long last) {
@@ -141,7 +179,13 @@ public final class RemovalLog {
         assert scanned == scanEnd && !overflown;
         horizon = last;
         endRun();
+        offeredAll();
         return entries.toBytes();
+    }
+
+    private void offeredAll() {
+        offeredErasures = erasures.count();
+        offeredBytes = entries.length();
     }
 
     /** Returns the first entries, up to the one that passes this size. They stay until {@link #confirm}. */
@@ -150,6 +194,9 @@ public final class RemovalLog {
         ByteReader in = new ByteReader(entries.array(), 0, entries.length());
         while (in.hasMore() && in.position() < bytes) {
             var _ = Removal.read(in);
+        }
+        if (!in.hasMore() && !overflown) {
+            offeredAll();
         }
         return Arrays.copyOf(entries.array(), in.position());
     }
@@ -162,6 +209,12 @@ public final class RemovalLog {
     public void confirm(int bytes) {
         entries = new ByteWriter(16).raw(entries.array(), bytes, entries.length() - bytes);
         scanBytes = 0;
+        offeredBytes = Math.max(0, offeredBytes - bytes);
+        confirmedErasures = offeredBytes == 0 ? offeredErasures : confirmedErasures;
+    }
+
+    long confirmedErasures() {
+        return confirmedErasures;
     }
 
     public boolean isEmpty() {

@@ -1,66 +1,77 @@
 package io.penstock.jetstream.state.cut;
 
 import io.penstock.protocol.SubjectFilter;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.function.Supplier;
 
 /** Passes a stream's removals to the logs of its standbys and mirrors. It is not replicated. Owned by the loop. */
 public final class RemovalLogs {
-    /** Every replica remembers so many erasures, for the time before the stream records its {@link Deletions}. */
-    public static final int MAX_ERASURES = 1_024;
-
+    private final Erasures erasures;
     private final List<RemovalLog> logs = new ArrayList<>(0);
+    private final Map<String, RemovalLog> byReader = new HashMap<>();
 
-    /** Null until the first erasure. */
-    private ArrayDeque<Long> erasures;
+    /** The header lines for the heartbeats of mirrors, by the names of their consumers. */
+    private final Map<String, Supplier<String>> heartbeats = new HashMap<>();
 
-    /** @param horizon the standby's last sequence */
-    public RemovalLog open(long horizon) {
-        return open(new RemovalLog(horizon));
+    public RemovalLogs(Erasures erasures) {
+        this.erasures = erasures;
     }
 
-    /** Opens a mirror's log of erasures. */
-    public RemovalLog openForErasures() {
-        return open(new RemovalLog(0, Removal.Cause.ERASED, Collections.emptyNavigableMap()));
+    /** @param horizon the standby's last sequence */
+    public RemovalLog open(String standby, long horizon) {
+        return open(standby, new RemovalLog(horizon, erasures));
     }
 
     /**
-     * Opens a mirror's log of all removals.
+     * Opens a mirror's log.
      *
      * @param last the stream's last sequence
      * @param unproven the ranges whose messages are absent although nobody has removed them, as ends by beginnings
      */
-    public RemovalLog openForMirror(long last, NavigableMap<Long, Long> unproven) {
-        return open(new RemovalLog(last, Removal.Cause.DISCARDED, unproven));
+    public RemovalLog openForMirror(
+            String mirror, RemovalLog.Content content, long last, NavigableMap<Long, Long> unproven) {
+        return open(mirror, new RemovalLog(content, last, unproven, erasures));
     }
 
-    private RemovalLog open(RemovalLog log) {
-        if (erasures != null) {
-            erasures.forEach(sequence -> log.add(Removal.Cause.ERASED, sequence, sequence, SubjectFilter.ALL));
-        }
+    /** The erasures come first, because a reader that has removed a message can no longer overwrite it. */
+    private RemovalLog open(String reader, RemovalLog log) {
+        erasures.replay(log);
         logs.add(log);
+        byReader.put(reader, log);
         return log;
     }
 
     public void close(RemovalLog log) {
         logs.remove(log);
+        byReader.values().remove(log);
     }
 
     public boolean isEmpty() {
         return logs.isEmpty();
     }
 
+    /** How many {@link Erasures} a standby or mirror is known to have applied. */
+    public long confirmedErasures(String reader) {
+        RemovalLog log = byReader.get(reader);
+        return log == null ? 0 : log.confirmedErasures();
+    }
+
+    /** @param lines null to add none any more */
+    public void addToHeartbeats(String consumer, Supplier<String> lines) {
+        heartbeats.compute(consumer, (_, _) -> lines);
+    }
+
+    /** The header lines to add to a consumer's heartbeat. Call it once for each heartbeat. */
+    public String heartbeatLines(String consumer) {
+        Supplier<String> lines = heartbeats.get(consumer);
+        return lines == null ? "" : lines.get();
+    }
+
     public void removed(Removal.Cause cause, long sequence) {
-        if (cause == Removal.Cause.ERASED) {
-            erasures = erasures == null ? new ArrayDeque<>() : erasures;
-            if (erasures.size() == MAX_ERASURES) {
-                erasures.remove();
-            }
-            erasures.add(sequence);
-        }
         removed(cause, sequence, sequence, SubjectFilter.ALL);
     }
 
@@ -78,10 +89,5 @@ public final class RemovalLogs {
     /** Call before a damaged message is removed. */
     public void beforeLoss() {
         logs.forEach(RemovalLog::beforeLoss);
-    }
-
-    /** The logs are charged by their owners. */
-    public long memoryBytes() {
-        return erasures == null ? 0 : 24L * erasures.size();
     }
 }

@@ -10,6 +10,9 @@ import java.util.List;
  * <p>A checkpoint keeps every kind, and so does a repair, which copies one. Each kind lists the transfers that drop it.
  */
 public enum StateKind {
+    /** A stream that was restored or has lost its messages may use their sequences again. */
+    ERASURES(16, Transfer.MEMORY_RESTART, Transfer.BACKUP),
+
     FINISHED_JOBS(15, Transfer.MEMORY_RESTART),
 
     /** A restored or promoted stream republishes only what it stores itself. */

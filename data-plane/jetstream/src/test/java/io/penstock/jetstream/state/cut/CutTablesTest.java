@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -41,7 +42,7 @@ class CutTablesTest {
                 .filter(s -> s > 20_000 || random.nextBoolean())
                 .forEach(this::append);
         append(last);
-        RemovalLog log = new RemovalLog(last);
+        RemovalLog log = new RemovalLog(last, new Erasures());
         int slices = 1;
         while (log.scan(store)) {
             slices++;
@@ -55,7 +56,7 @@ class CutTablesTest {
 
     @Test
     void aLogGivesUpAtItsBound() {
-        RemovalLog log = new RemovalLog(Long.MAX_VALUE);
+        RemovalLog log = new RemovalLog(Long.MAX_VALUE, new Erasures());
         for (long sequence = 1; sequence < RemovalLog.MAX_BYTES; sequence += 2) {
             log.add(Removal.Cause.DELETED, sequence, sequence, SubjectFilter.ALL);
         }
@@ -65,14 +66,32 @@ class CutTablesTest {
 
     @Test
     void aNewLogKnowsTheLatestErasures() {
-        RemovalLogs logs = new RemovalLogs();
-        long last = RemovalLogs.MAX_ERASURES + 1;
-        LongStream.rangeClosed(1, last).forEach(sequence -> logs.removed(Removal.Cause.ERASED, sequence));
-        RemovalLog log = logs.open(last);
+        Erasures erasures = new Erasures();
+        long last = Erasures.MIN_KEPT + 1;
+        LongStream.rangeClosed(1, last).forEach(erasures::add);
+        erasures.forget(last);
+        RemovalLog log = new RemovalLogs(erasures).open("M", last);
         assertThat(log.scan(store)).isFalse();
         assertThat(read(log.cutAt(last)))
                 .first()
                 .isEqualTo(new Removal(Removal.Cause.ERASED, 2, last, SubjectFilter.ALL));
+    }
+
+    @Test
+    void aMirrorConfirmsErasuresOnlyWithThePageThatEndsTheLog() {
+        Erasures erasures = new Erasures();
+        LongStream.of(1, 3, 5).forEach(erasures::add);
+        RemovalLogs logs = new RemovalLogs(erasures);
+        RemovalLog log = logs.openForMirror("M", RemovalLog.Content.ERASURES, 5, new TreeMap<>());
+        int first = log.page(1).length;
+        int all = log.page(1 << 10).length;
+        log.confirm(first);
+        assertThat(logs.confirmedErasures("M")).isZero();
+
+        erasures.add(7);
+        logs.removed(Removal.Cause.ERASED, 7);
+        log.confirm(all - first);
+        assertThat(logs.confirmedErasures("M")).isEqualTo(3);
     }
 
     @Test
