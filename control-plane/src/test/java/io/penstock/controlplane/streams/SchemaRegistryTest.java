@@ -86,7 +86,8 @@ class SchemaRegistryTest extends PlanTest {
 
     @Test
     void anImportedJsonSchemaKeepsItsDraftAndWarnsOfAKeywordThatIsNotChecked() {
-        var tuple = schema("JSON", "{'prefixItems':[{'type':'number'}]}");
+        var tuple = schema(
+                "JSON", "{'$schema':'http://json-schema.org/draft-07/schema#','prefixItems':[{'type':'number'}]}");
         registry.put("/mode", "mode", "IMPORT");
         assertVersion(registry.register("a", with(tuple, "id", 7)), 1, 7);
         registry.delete("/mode");

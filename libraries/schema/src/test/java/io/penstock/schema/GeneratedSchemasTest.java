@@ -142,13 +142,9 @@ class GeneratedSchemasTest {
     }
 
     @Test
-    void warnsOfPydanticsTupleInAnImportedSchema() throws IOException {
-        assertThat(SchemaParser.warnings(
-                        SchemaType.JSON, read("pydantic-orders").get("schema").toString()))
-                .containsExactly(
-                        "prefixItems at $.$defs.Order.properties.place is not checked, because a schema without"
-                                + " $schema is draft 7. To check it, set \"$schema\": \"https://json-schema.org/draft/2020-12/schema\".");
-        for (String name : List.of("zod-formats", "typebox-tree", "typebox-module", "typebox-closed")) {
+    void everyKeywordOfAGeneratedSchemaIsChecked() throws IOException {
+        for (String name :
+                List.of("pydantic-orders", "zod-formats", "typebox-tree", "typebox-module", "typebox-closed")) {
             assertThat(SchemaParser.warnings(
                             SchemaType.JSON, read(name).get("schema").toString()))
                     .isEmpty();

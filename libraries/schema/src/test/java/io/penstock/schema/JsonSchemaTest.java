@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonSchemaTest {
     private static final String COSTLY = "schema check too costly";
@@ -157,21 +158,41 @@ class JsonSchemaTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            {'prefixItems':[{'type':'number'}]} | ['north'] | prefixItems at $ is not checked, because a schema without $schema is draft 7.
+            {'prefixItems':[{'type':'number'}]} | ['north'] | prefixItems at $ is not
             {'allOf':[{'unevaluatedProperties':false}]} | {'a':1} | unevaluatedProperties at $.allOf[0] is not
             {'dependentRequired':{'a':['b']}} | {'a':1} | dependentRequired at $ is not
             {'definitions':{'n':{}},'items':{'$ref':'#/definitions/n','minimum':2}} | [1] | minimum beside $ref at $.items is not
             """)
-    void checksAKeywordOfALaterDraftUnlessTheSchemaWasImported(String schema, String payload, String warning) {
+    void checksAKeywordOfALaterDraftAlsoInASchemaThatIsStoredWithoutItsDraft(
+            String schema, String payload, String warning) {
         assertThat(check(bound(json(schema)), payload)).startsWith("schema violation");
         assertThatThrownBy(() -> json("{'$schema':'http://json-schema.org/draft-07/schema#'," + schema.substring(1)))
                 .hasMessageContaining("is not checked, because the schema is draft 7");
         var imported = SchemaParser.parseImported(SchemaType.JSON, Samples.quoted(schema), List.of(), Map.of());
-        assertThat(check(bound(imported.definition()), payload)).isEqualTo("valid");
-        assertThat(warnings(schema)).singleElement().asString().startsWith(warning);
+        assertThat(imported.definition().content()).doesNotContain("$schema");
+        assertThat(check(bound(imported.definition()), payload)).startsWith("schema violation");
+        assertThat(problems(json(schema), imported.definition(), Map.of())).isEqualTo("none");
+        Map<Integer, Definition> known = Map.of(1, imported.definition());
+        Definition referring = parse(SchemaType.JSON, "{'$ref':'old'}", known, new Reference("old", 1));
+        assertThat(check(bound(referring, known, Binding.Framing.PLAIN, null), payload))
+                .startsWith("schema violation");
+        assertThat(warnings(schema)).isEmpty();
+        assertThat(warnings("{'$schema':'http://json-schema.org/draft-07/schema#'," + schema.substring(1)))
+                .singleElement()
+                .asString()
+                .startsWith(warning);
         String declared = "{" + DRAFT_2020 + "," + schema.substring(1);
         assertThat(check(bound(json(declared)), payload)).startsWith("schema violation");
         assertThat(warnings(declared)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'type':'array','prefixItems':5}", "{'type':'array','prefixItems':[{'$ref':'#/none'}]}"})
+    void aStoredSchemaThatIsValidOnlyAsDraft7GoesOnAndWarns(String schema) {
+        var stored = SchemaParser.parseImported(SchemaType.JSON, Samples.quoted(schema), List.of(), Map.of());
+        assertThat(check(bound(stored.definition()), "[1]")).isEqualTo("valid");
+        assertThat(check(bound(stored.definition()), "1")).startsWith("schema violation");
+        assertThat(warnings(schema)).singleElement().asString().contains("valid only as draft 7");
     }
 
     @Test

@@ -91,6 +91,11 @@ public final class Budget {
         spend(bytes / STEP_BYTES);
     }
 
+    /** A budget of the steps that are left, for work that may be given up. */
+    public Budget rest() {
+        return new Budget(limit - used);
+    }
+
     public long used() {
         return used;
     }

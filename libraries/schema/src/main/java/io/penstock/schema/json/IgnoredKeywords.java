@@ -9,6 +9,7 @@ import io.penstock.schema.format.JsonSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds the keywords that look like rules but have no effect in a schema's draft. */
@@ -65,19 +66,45 @@ public final class IgnoredKeywords {
         };
         reading = declared.isTextual()
                 ? "the schema is draft " + (draft == 9 ? "2020-12" : draft == 8 ? "2019-09" : String.valueOf(draft))
-                : "a schema without $schema is draft 7";
+                : "the schema is valid only as draft 7";
         visit(source.root(), "$");
     }
 
+    /** Names those without effect in the draft that {@link JsonCompiler} uses. */
     public static List<String> warnings(JsonSource source) {
-        return List.copyOf(new IgnoredKeywords(source).warnings.values());
+        JsonSource read = withNeededDraft(source)
+                .filter(later -> JsonCompiler.prefers(later, source))
+                .orElse(source);
+        return List.copyOf(new IgnoredKeywords(read).warnings.values());
+    }
+
+    /** Whether {@link #requireNone} would change or refuse the schema. */
+    public static boolean hasAny(JsonSource source) {
+        return new IgnoredKeywords(source).first != null;
+    }
+
+    /** A copy with {@code $schema}, if the schema has none and its keywords need a later draft than 7. */
+    static Optional<JsonSource> withNeededDraft(JsonSource source) {
+        if (!(source.root() instanceof ObjectNode root) || root.has("$schema")) {
+            return Optional.empty();
+        }
+        IgnoredKeywords found = new IgnoredKeywords(source);
+        return found.first == null
+                ? Optional.empty()
+                : Optional.of(new JsonSource(
+                        source.text(),
+                        root.objectNode().<ObjectNode>setAll(root).put("$schema", found.neededDraft())));
+    }
+
+    private String neededDraft() {
+        return hasOldTuples ? WITH_OLD_TUPLES : LATEST;
     }
 
     /** Adds to a schema without {@code $schema} the draft that its keywords need, and refuses one that still has any without effect. */
     public static void requireNone(JsonSource source) {
         IgnoredKeywords found = new IgnoredKeywords(source);
         if (found.first != null && source.root() instanceof ObjectNode root && !root.has("$schema")) {
-            root.put("$schema", found.hasOldTuples ? WITH_OLD_TUPLES : LATEST);
+            root.put("$schema", found.neededDraft());
             found = new IgnoredKeywords(source);
         }
         if (found.first != null) {

@@ -72,14 +72,56 @@ public final class JsonCompiler {
     private final List<UnionKeyword> unions = new ArrayList<>();
     private boolean collectsAnnotations;
 
-    private JsonCompiler(JsonSource source, Map<String, Definition> imports, Budget budget) {
+    /** Whether a document without {@code $schema} gets the draft that its keywords need, and whether one has. */
+    private final boolean infers;
+
+    private boolean inferred;
+
+    private JsonCompiler(JsonSource source, Map<String, Definition> imports, Budget budget, boolean infers) {
+        this.infers = infers;
         this.source = source;
         this.imports = imports;
         this.budget = budget;
     }
 
+    /** An imported or older schema may be valid only as draft 7. It is then read so, because its streams must go on. */
     public static JsonType compile(JsonSource source, Map<String, Definition> imports, Budget budget) {
-        return new JsonCompiler(source, imports, budget).run();
+        JsonCompiler compiler = new JsonCompiler(source, imports, budget.rest(), true);
+        try {
+            JsonType type = compiler.run();
+            budget.spend(compiler.budget.used());
+            return type;
+        } catch (SchemaException | Budget.Exhausted e) {
+            if (!compiler.inferred) {
+                throw e;
+            }
+            return new JsonCompiler(source, imports, budget, false).run();
+        }
+    }
+
+    /** Whether {@link #compile} takes the later reading, as far as that shows without the schema's references. */
+    static boolean prefers(JsonSource later, JsonSource plain) {
+        return compilesAlone(later) || !compilesAlone(plain);
+    }
+
+    private static boolean compilesAlone(JsonSource source) {
+        try {
+            MetaSchemas.check(source, new Budget(Budget.MAX_COMPILE_STEPS));
+            new JsonCompiler(source, Map.of(), new Budget(Budget.MAX_COMPILE_STEPS), false).run();
+            return true;
+        } catch (SchemaException | Budget.Exhausted _) {
+            return false;
+        }
+    }
+
+    private JsonNode inItsDraft(JsonSource document) {
+        JsonSource later = infers ? IgnoredKeywords.withNeededDraft(document).orElse(null) : null;
+        if (later == null) {
+            return document.root();
+        }
+        inferred = true;
+        MetaSchemas.check(later, new Budget(Budget.MAX_COMPILE_STEPS));
+        return later.root();
     }
 
     private JsonType run() {
@@ -99,7 +141,7 @@ public final class JsonCompiler {
                         .build())
                 .build();
         try {
-            Schema root = registry.getSchema(SchemaLocation.of(BASE), source.root());
+            Schema root = registry.getSchema(SchemaLocation.of(BASE), inItsDraft(source));
             while (!unresolved.isEmpty()) {
                 RefValidator ref = unresolved.element();
                 Schema target = ref.getSchemaRef().getSchema();
@@ -275,7 +317,7 @@ public final class JsonCompiler {
 
         @Override
         public JsonNode readTree(String content, InputFormat format) {
-            return JsonSource.read(content, budget).root();
+            return inItsDraft(JsonSource.read(content, budget));
         }
 
         @Override

@@ -58,7 +58,8 @@ public final class SchemaParser {
     public static boolean hasStricterRules(SchemaType type, String text) {
         return type == SchemaType.AVRO
                 || LOST_LETTER.matcher(text).find()
-                || !warnings(type, text).isEmpty();
+                || (type == SchemaType.JSON
+                        && IgnoredKeywords.hasAny(JsonSource.read(clean(text), new Budget(Long.MAX_VALUE))));
     }
 
     /** As {@link #parse}, but accepts what other registries hold: lost letters, ignored keywords, any Avro name, unfit defaults. */
