@@ -93,6 +93,31 @@ public class SnapshotSchedulesTest extends ApiTest {
     }
 
     @Test
+    void aRunDuringARollbackSparesTheOldestSnapshotUntilTheNextRun() throws SQLException {
+        schedule("KV_B", "1d", 1);
+        String wanted = run(tenant).path("id").asText();
+        String byHand = api.post(snapshots, Map.of("stream", "KV_B")).text("id");
+
+        String during = run(tenant).path("id").asText();
+        assertThat(ids()).containsExactly(wanted, byHand, during);
+
+        String later = run(tenant).path("id").asText();
+        assertThat(ids()).containsExactly(byHand, later);
+    }
+
+    @Test
+    void aBucketThatIsCreatedAgainDoesNotDisplaceTheSnapshotOfTheDeletedOne() throws SQLException {
+        schedule("KV_B", "1d", 1);
+        String wanted = run(tenant).path("id").asText();
+        api.delete(tenant.accountPath() + "/kv/B", "If-Match", "*");
+        api.post(tenant.accountPath() + "/kv", Map.of("name", "B"));
+
+        String empty = run(tenant).path("id").asText();
+
+        assertThat(ids()).containsExactly(wanted, empty);
+    }
+
+    @Test
     void aFailedRunFiresAnAlertUntilARunSucceeds() throws SQLException {
         api.post(
                 tenant.accountPath() + "/alert-rules",

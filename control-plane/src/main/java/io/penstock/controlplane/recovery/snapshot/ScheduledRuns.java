@@ -2,6 +2,7 @@ package io.penstock.controlplane.recovery.snapshot;
 
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Reservations;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -15,6 +16,7 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -97,6 +99,12 @@ class ScheduledRuns implements DueHandler {
             return;
         }
         deleteFailed(scope, earlier);
+        List<SnapshotEntity> taken =
+                earlier.stream().filter(SnapshotEntity::isTaken).toList();
+        if (taken.size() == schedule.keep + 1) {
+            // The last run spared it, and this one needs its room.
+            deleteBeyond(scope, taken, schedule.keep);
+        }
         SnapshotEntity row = snapshots.draft(scope, schedule.accountId, schedule.stream);
         row.scheduled = true;
         row.withConsumers = schedule.withConsumers;
@@ -126,8 +134,8 @@ class ScheduledRuns implements DueHandler {
         });
     }
 
-    /** Checks that the stream lives and its snapshot fits, and returns its region. Call outside a transaction. */
-    String checkedRegion(SnapshotEntity job) {
+    /** Checks that the stream lives and its snapshot fits. Call outside a transaction. */
+    StreamAccess.Found checked(SnapshotEntity job) {
         StreamAccess.Found stream = streams.living(job.orgId, job.accountId, job.stream)
                 .orElseThrow(() -> ProblemException.of(
                         ErrorCode.STATE_CONFLICT, job.stream + " was deleted. Restore it, or delete its schedule."));
@@ -139,20 +147,40 @@ class ScheduledRuns implements DueHandler {
                             jetStream.call(job.accountId, "INFO", null), jetStream.streamsAsKnown(job.accountId, null)),
                     stream.info());
         }
+        return stream;
+    }
+
+    String regionOf(StreamAccess.Found stream) {
         return snapshots.regionOf(stream);
     }
 
-    /** Runs only after a success, so failures never cost a good snapshot. One that is being restored goes next time. */
-    void deleteSurplus(Scope scope, SnapshotEntity taken) {
-        if (!taken.scheduled) {
-            return;
-        }
-        rows.scheduleOf(scope, taken.accountId, taken.stream)
-                .filter(schedule -> schedule.stream.equals(taken.stream))
-                .ifPresent(schedule -> rows.lockScheduled(schedule).stream()
-                        .filter(SnapshotEntity::isTaken)
-                        .skip(schedule.keep)
-                        .filter(row -> row.state == State.READY)
-                        .forEach(row -> snapshots.delete(scope, row)));
+    /** Runs only after a success, so failures never leave fewer than {@code keep}. It spares one for a rollback. */
+    void deleteSurplus(Scope scope, SnapshotEntity newest, StreamInfo stream) {
+        rows.scheduleOf(scope, newest.accountId, newest.stream)
+                .filter(schedule -> schedule.stream.equals(newest.stream))
+                .ifPresent(schedule -> {
+                    List<SnapshotEntity> taken = rows.lockScheduled(schedule).stream()
+                            .filter(SnapshotEntity::isTaken)
+                            .toList();
+                    boolean spares = taken.size() > schedule.keep
+                            && mayBeRollingBack(scope, stream, taken.get(1), taken.get(schedule.keep));
+                    deleteBeyond(scope, taken, schedule.keep + (spares ? 1 : 0));
+                });
+    }
+
+    /** A rollback takes a snapshot by hand and deletes the stream, which a client may create again. Its restore may fail. */
+    private boolean mayBeRollingBack(Scope scope, StreamInfo stream, SnapshotEntity previous, SnapshotEntity surplus) {
+        return (surplus.restoreConfig != null && surplus.error != null)
+                || (stream.created().isTextual()
+                        && Instant.parse(stream.created().asText()).isAfter(previous.takenAt))
+                || rows.of(scope, previous.accountId).stream()
+                        .anyMatch(row -> !row.scheduled
+                                && row.stream.equals(previous.stream)
+                                && row.createdAt.isAfter(previous.takenAt));
+    }
+
+    /** One that is being restored goes next time. */
+    private void deleteBeyond(Scope scope, List<SnapshotEntity> taken, int keep) {
+        taken.stream().skip(keep).filter(row -> row.state == State.READY).forEach(row -> snapshots.delete(scope, row));
     }
 }

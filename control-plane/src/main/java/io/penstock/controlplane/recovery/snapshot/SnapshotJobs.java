@@ -9,6 +9,7 @@ import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.recovery.snapshot.SnapshotEntity.State;
+import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamOpened;
 import io.penstock.support.problem.ProblemException;
 import jakarta.annotation.PreDestroy;
@@ -226,8 +227,9 @@ class SnapshotJobs implements DueHandler {
     }
 
     private Ending take(SnapshotEntity job, AtomicLong progress) {
-        if (job.scheduled) {
-            job.region = runs.checkedRegion(job);
+        Optional<StreamAccess.Found> scheduled = job.scheduled ? Optional.of(runs.checked(job)) : Optional.empty();
+        if (scheduled.isPresent()) {
+            job.region = runs.regionOf(scheduled.get());
             if (!whileHeld(job, (_, row) -> row.region = job.region)) {
                 return (_, _) -> {};
             }
@@ -247,7 +249,7 @@ class SnapshotJobs implements DueHandler {
             row.storedBytes = taken.storedBytes();
             row.dataKey = taken.secrets().key();
             row.digest = taken.secrets().digest();
-            runs.deleteSurplus(scope, row);
+            scheduled.ifPresent(stream -> runs.deleteSurplus(scope, row, stream.info()));
         };
     }
 
