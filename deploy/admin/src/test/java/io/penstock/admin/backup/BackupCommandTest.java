@@ -11,11 +11,14 @@ import io.penstock.admin.backup.archive.FileSet;
 import io.penstock.admin.backup.archive.Manifest;
 import io.penstock.admin.backup.archive.Manifest.Part;
 import io.penstock.admin.backup.store.FolderStore;
+import io.penstock.admin.backup.store.Store;
 import io.penstock.admin.support.AdminException;
 import io.penstock.admin.support.Commands;
+import io.penstock.admin.support.Settings;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,7 +29,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +93,17 @@ class BackupCommandTest {
 
     private Path file(String name) {
         return location.resolve(id).resolve(name);
+    }
+
+    @Test
+    void theSampleForSystemdHasNoLocationOnTheNodesOwnMachine() throws IOException {
+        Properties sample = new Properties();
+        sample.load(new StringReader(Files.readString(Path.of("../systemd/etc/admin.env"))));
+        Map<String, String> variables =
+                sample.stringPropertyNames().stream().collect(Collectors.toMap(name -> name, sample::getProperty));
+
+        assertThatThrownBy(() -> Store.open(Settings.of(variables, Map.of())))
+                .hasMessageContaining("PENSTOCK_ADMIN_BACKUP_LOCATION");
     }
 
     @Test
