@@ -235,6 +235,53 @@ class RealAccountDataTest extends PlanTest {
     }
 
     @Test
+    void aStreamThatRepublishesWaitsUntilItsReceiverIsImported() throws Exception {
+        declare(old, "A_JOBS", "");
+        declare(old, "IN", "");
+        declare(old, "FEED", ", 'sources': [{'name': 'IN'}], 'republish': {'src': 'IN', 'dest': 'A_JOBS'}");
+        byte[] file = export();
+        declare(fresh, "BLOCKER", ", 'subjects': ['A_JOBS']");
+        JsonNode partial = upload(file).path("params");
+        assertThat(results(partial)).containsExactly("IN imported", "FEED imported", "A_JOBS failed");
+        assertThat(partial.at("/streams/1/notes").toString()).contains("wait until the whole file is imported");
+        ask(fresh, "$JS.API.STREAM.DELETE.BLOCKER", "");
+        ask(fresh, "IN", "job");
+
+        assertThat(upload(file).toString()).doesNotContain("wait until");
+
+        await(() -> messages(fresh, "A_JOBS") == 1);
+    }
+
+    @Test
+    void aJobThatIsRedrivenDuringAnExportIsInIt() throws Exception {
+        declare(old, "DEAD", "");
+        fill("JOBS", 200);
+        ask(
+                old,
+                "$JS.API.CONSUMER.CREATE.JOBS.c",
+                "{'stream_name': 'JOBS', 'config': {'durable_name': 'c', 'ack_policy': 'explicit',"
+                        + " 'metadata': {'penstock.dead_letter_subject': 'DEAD'}}}");
+        old.connection().getConsumerContext("JOBS", "c").next(PATIENCE).term();
+        await(() -> messages(old, "DEAD") == 1);
+        byte[] file;
+        // The unread answer stops the export within JOBS.
+        try (InputStream body = HTTP.send(request(from).build(), HttpResponse.BodyHandlers.ofInputStream())
+                .body()) {
+            ask(old, "$JS.API.CONSUMER.REDRIVE.JOBS.c", "{'all': true}");
+            await(() -> ask(old, "$JS.API.CONSUMER.STATUS.JOBS.c", "{}")
+                    .path("redrive")
+                    .toString()
+                    .matches(".*(\"done\",|backup or export).*"));
+            file = body.readAllBytes();
+        }
+
+        upload(file);
+
+        assertThat(messages(fresh, "DEAD")).isOne();
+        await(() -> messages(old, "DEAD") == 0);
+    }
+
+    @Test
     void aFullAccountIsExportedAndWhatDoesNotFitOrIsTakenIsReported() throws Exception {
         fill("BIG", 20);
         fill("DELETED", 1);

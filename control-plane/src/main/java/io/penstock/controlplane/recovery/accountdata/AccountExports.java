@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamBackups;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.command.Caller;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.streams.message.StreamedAnswer;
@@ -13,6 +14,7 @@ import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.transfer.Transfer;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.snapshot.CopyHolds;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.BufferedOutputStream;
@@ -88,7 +90,9 @@ class AccountExports {
         try {
             ExportWriter writer =
                     new ExportWriter(new BufferedOutputStream(download, PIECE_BYTES), manifest.toJson(plan.leftOut()));
-            writer.finish(writeStreams(orgId, account, plan, writer));
+            try (CopyHolds holds = new CopyHolds(plan.held(), (info, body) -> askLeader(account, info, body))) {
+                writer.finish(writeStreams(orgId, account, plan, holds, writer));
+            }
             download.end();
         } catch (IOException | ProblemException failed) {
             String reason = String.valueOf(failed.getMessage());
@@ -104,9 +108,18 @@ class AccountExports {
         }
     }
 
+    private JsonNode askLeader(String account, JsonNode info, ObjectNode body) throws IOException {
+        StreamInfo stream = new StreamInfo(info);
+        try {
+            return jetStream.of(stream).ensure(account, "STREAM.SNAPSHOT." + stream.name(), body);
+        } catch (ProblemException refused) {
+            throw new IOException(refused);
+        }
+    }
+
     /** Returns the names of the streams that were deleted before their turn. */
-    private List<String> writeStreams(String orgId, String account, ExportPlan plan, ExportWriter writer)
-            throws IOException {
+    private List<String> writeStreams(
+            String orgId, String account, ExportPlan plan, CopyHolds holds, ExportWriter writer) throws IOException {
         List<String> deleted = new ArrayList<>();
         for (ExportPlan.Part part : plan.parts()) {
             try {
@@ -117,7 +130,12 @@ class AccountExports {
                     continue;
                 }
                 ObjectNode config = plan.config(part, present.get());
-                backups.backUp(account, present.get().info(), state -> writer.begin(part.entry(), config, state));
+                backups.backUp(account, present.get().info(), state -> {
+                    if (!holds.release(part.stream().json(), state)) {
+                        throw new IOException(CopyHolds.LAPSED + ". Export again.");
+                    }
+                    return writer.begin(part.entry(), config, state);
+                });
             } catch (IOException | ProblemException failed) {
                 throw new IOException("At stream " + part.stream().name() + ": " + failed.getMessage(), failed);
             }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.accountdata;
 
+import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamBackups;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.command.Caller;
@@ -16,6 +17,7 @@ import io.penstock.controlplane.streams.stream.StreamOpened;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.snapshot.RestorePause;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import java.io.IOException;
@@ -34,6 +36,7 @@ class AccountImports {
     private final AccountAccess access;
     private final StreamAccess streams;
     private final StreamBackups backups;
+    private final JetStream jetStream;
     private final ConnectorRows connectors;
     private final Caller caller;
     private final Audit audit;
@@ -44,6 +47,7 @@ class AccountImports {
             AccountAccess access,
             StreamAccess streams,
             StreamBackups backups,
+            JetStream jetStream,
             ConnectorRows connectors,
             Caller caller,
             Audit audit,
@@ -52,6 +56,7 @@ class AccountImports {
         this.access = access;
         this.streams = streams;
         this.backups = backups;
+        this.jetStream = jetStream;
         this.connectors = connectors;
         this.caller = caller;
         this.audit = audit;
@@ -75,12 +80,20 @@ class AccountImports {
         try {
             importAll(account, file, rules, report);
             report.requireComplete();
+            report.resume(stream -> resume(account, stream));
         } catch (ProblemException stopped) {
             audit(account, manifest, report, stopped.getMessage());
             throw stopped.param("streams", report.view().streams());
         }
         audit(account, manifest, report, null);
         return report.view();
+    }
+
+    private void resume(String account, StreamInfo paused) {
+        JetStream api = jetStream.of(paused);
+        JetStream.ifThere(() -> api.stream(account, paused.name()))
+                .ifPresent(
+                        now -> api.ensure(account, "STREAM.UPDATE." + now.name(), RestorePause.resumed(now.config())));
     }
 
     private static ExportReader open(InputStream upload) {

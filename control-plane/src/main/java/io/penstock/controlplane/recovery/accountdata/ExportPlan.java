@@ -34,6 +34,7 @@ final class ExportPlan {
 
     private final List<Part> parts = new ArrayList<>();
     private final List<OmittedStream> leftOut = new ArrayList<>();
+    private final List<CopyOrder.Held> held = new ArrayList<>();
 
     /** The exported name for each present or former name. A promoted stream goes by its first, as it does for clients. */
     private final Map<String, String> exportedNames = new HashMap<>();
@@ -120,23 +121,22 @@ final class ExportPlan {
         Set<String> names = new HashSet<>();
         Set<String> folders = new HashSet<>();
         List<JsonNode> infos = chosen.stream().map(StreamInfo::json).toList();
-        new CopyOrder(infos, json -> consumers.apply(new StreamInfo(json).name()))
-                .all()
-                .forEach(json -> {
-                    StreamInfo info = new StreamInfo(json);
-                    String name = info.firstName();
-                    if (!names.add(name) || !info.namesakes().isEmpty()) {
-                        throw ProblemException.of(
-                                ErrorCode.STATE_CONFLICT,
-                                "Two streams have the name " + name + ". Delete one, or leave both out with ?except=.");
-                    }
-                    boolean queue = Set.of("workqueue", "interest")
-                            .contains(info.config().path("retention").asText());
-                    List<JsonNode> waitedFor = queue ? copies.getOrDefault(name, List.of()) : List.of();
-                    parts.add(new Part(
-                            info,
-                            new Manifest.Entry(name, folder(name, folders), copies.containsKey(name), waitedFor)));
-                });
+        CopyOrder order = new CopyOrder(infos, json -> consumers.apply(new StreamInfo(json).name()));
+        held.addAll(order.held());
+        order.all().forEach(json -> {
+            StreamInfo info = new StreamInfo(json);
+            String name = info.firstName();
+            if (!names.add(name) || !info.namesakes().isEmpty()) {
+                throw ProblemException.of(
+                        ErrorCode.STATE_CONFLICT,
+                        "Two streams have the name " + name + ". Delete one, or leave both out with ?except=.");
+            }
+            boolean queue = Set.of("workqueue", "interest")
+                    .contains(info.config().path("retention").asText());
+            List<JsonNode> waitedFor = queue ? copies.getOrDefault(name, List.of()) : List.of();
+            parts.add(new Part(
+                    info, new Manifest.Entry(name, folder(name, folders), copies.containsKey(name), waitedFor)));
+        });
     }
 
     /** See {@link Manifest.Entry#copies}. */
@@ -173,6 +173,10 @@ final class ExportPlan {
 
     List<Part> parts() {
         return parts;
+    }
+
+    List<CopyOrder.Held> held() {
+        return held;
     }
 
     List<Manifest.Entry> entries() {

@@ -5,11 +5,14 @@ import io.penstock.controlplane.recovery.accountdata.AccountDataResource.Account
 import io.penstock.controlplane.recovery.accountdata.AccountDataResource.ImportedStream;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.snapshot.RestorePause;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** What an import has done so far with each stream of its file. Not thread-safe. */
 final class ImportReport {
@@ -25,7 +28,14 @@ final class ImportReport {
         }
     }
 
+    private static final String PAUSED =
+            "It republishes, so any schedules, mirror and sources wait until the whole file is imported. To start them"
+                    + " now, remove penstock.awaits_restore and penstock.suspended from its metadata.";
+
     private final Map<String, ImportedStream> streams = new LinkedHashMap<>();
+
+    /** The streams that wait under a {@link RestorePause}, by their exported names. */
+    private final Map<String, StreamInfo> paused = new LinkedHashMap<>();
 
     ImportReport(Manifest manifest) {
         manifest.streams().forEach(entry -> absent(entry.name(), Result.NOT_REACHED, null));
@@ -35,6 +45,9 @@ final class ImportReport {
         streams.put(
                 name,
                 new ImportedStream(name, result.code(), null, stream.messagesText(), stream.consumerCount(), notes));
+        if (RestorePause.isPaused(stream.config())) {
+            paused.put(name, stream);
+        }
     }
 
     void absent(String name, Result result, String reason) {
@@ -44,6 +57,14 @@ final class ImportReport {
     /** Once the file has proved whole, a stream that never came was deleted during the export. */
     void end() {
         streams.values().removeIf(stream -> stream.result().equals(Result.NOT_REACHED.code()));
+    }
+
+    /** Hands over the paused streams. */
+    void resume(Consumer<StreamInfo> resume) {
+        for (String name : List.copyOf(paused.keySet())) {
+            resume.accept(paused.get(name));
+            paused.remove(name);
+        }
     }
 
     /** The number of streams for each result that occurs. */
@@ -68,6 +89,14 @@ final class ImportReport {
     }
 
     AccountImport view() {
-        return new AccountImport(List.copyOf(streams.values()));
+        return new AccountImport(streams.values().stream()
+                .map(stream -> paused.containsKey(stream.name()) ? withPause(stream) : stream)
+                .toList());
+    }
+
+    private static ImportedStream withPause(ImportedStream stream) {
+        List<String> notes = new ArrayList<>(stream.notes());
+        notes.add(PAUSED);
+        return new ImportedStream(stream.name(), stream.result(), null, stream.messages(), stream.consumers(), notes);
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.StreamAccess.Inventory;
+import io.penstock.support.snapshot.RestorePause;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -76,6 +77,7 @@ final class ImportRules {
         ObjectNode config =
                 withReplicas(PortableConfig.of(stream.config(), stream.entry().name()));
         config.withObjectProperty("metadata").put(StreamInfo.RESTORED_FROM, manifest.id());
+        RestorePause.apply(config);
         String asked = config.at("/placement/cluster").asText();
         if (target.regions().contains(asked)) {
             return new Step.Restore(config, asked);

@@ -272,7 +272,7 @@ final class Archive {
         }
     }
 
-    private static void message(ArchiveEntry m, long most) throws ArchiveException {
+    static void message(ArchiveEntry m, long most) throws ArchiveException {
         String fault = null;
         if (!Subjects.isValidLiteral(m.name()) || m.name().length() > MOST_SUBJECT) {
             fault = "has no valid subject: \"" + Subjects.toUtf8(m.name()) + "\"";

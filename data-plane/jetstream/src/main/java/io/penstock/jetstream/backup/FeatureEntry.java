@@ -25,13 +25,14 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A stream's optional state in a backup. Source positions, schedule times, schemas and finished jobs are in a field of
+ * A stream's optional state in a backup. Source positions, schedule times, schemas, finished jobs and {@link Unconfirmed} messages are in a field of
  * {@code state.json} that other servers ignore. Without it a restore takes the first two from the headers of the
  * messages that are left. The sessions of an MQTT queue follow as an entry of their own.
  */
 final class FeatureEntry {
     private static final String FIELD = "penstock";
     private static final String FINISHED = "finished_jobs";
+    private static final String UNCONFIRMED = "unconfirmed";
     private static final int MAX_IDENTITY_CHARS = 64;
 
     private FeatureEntry() {}
@@ -40,12 +41,14 @@ final class FeatureEntry {
      * Freezes the entries that begin a backup. The thread that reads them encodes them.
      *
      * @param name the name under which the stream will be restored
+     * @param unconfirmed may be null
      */
-    static Stream<ArchiveEntry> freeze(StreamMachine machine, String name, StreamStateInfo info, long now) {
+    static Stream<ArchiveEntry> freeze(
+            StreamMachine machine, String name, StreamStateInfo info, Unconfirmed unconfirmed, long now) {
         List<String> sendsAs = machine.consumers().stream().anyMatch(consumer -> QuietCopy.sends(consumer.config()))
                 ? Failover.names(machine.config())
                 : List.of();
-        Stream<ArchiveEntry> state = Stream.of(freezeState(machine, info, sendsAs))
+        Stream<ArchiveEntry> state = Stream.of(freezeState(machine, info, sendsAs, unconfirmed))
                 .map(body -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, body.get()));
         if (!name.equals(MqttStreams.QUEUE) || !name.equals(machine.config().name())) {
             return state;
@@ -64,7 +67,8 @@ final class FeatureEntry {
      *
      * @param names those of a stream whose consumers {@linkplain QuietCopy#sends send}; otherwise empty
      */
-    private static Supplier<byte[]> freezeState(StreamMachine machine, StreamStateInfo info, List<String> names) {
+    private static Supplier<byte[]> freezeState(
+            StreamMachine machine, StreamStateInfo info, List<String> names, Unconfirmed unconfirmed) {
         FeatureState features = machine.features();
         boolean scheduling =
                 machine.config().allowMsgSchedules() || !features.schedules().isEmpty();
@@ -75,6 +79,7 @@ final class FeatureEntry {
                 features.has(StateKind.FINISHED_JOBS) ? features.finishedJobs().freeze() : null;
         if (!unclaimed
                 && finished == null
+                && unconfirmed == null
                 && positions.isEmpty()
                 && !scheduling
                 && generation == 0
@@ -91,6 +96,9 @@ final class FeatureEntry {
             own.put("schedules", base64(schedules));
             if (finished != null) {
                 own.put(FINISHED, base64(finished));
+            }
+            if (unconfirmed != null) {
+                unconfirmed.write(own.putObject(UNCONFIRMED));
             }
             names.forEach(name -> own.withArrayProperty("names").add(name));
             if (unclaimed) {
@@ -153,6 +161,11 @@ final class FeatureEntry {
         JsonNode own = state.path(FIELD);
         if (own.has("schemas")) {
             restoreSchemas(own.get("schemas"), into);
+        }
+        if (own.has(UNCONFIRMED)) {
+            long last = Archive.number(state, "last_seq");
+            Unconfirmed unconfirmed = Unconfirmed.read(own.get(UNCONFIRMED), last);
+            into.unconfirmed(unconfirmed.confirmed(), last, unconfirmed.held());
         }
         for (JsonNode source : own.path("sources")) {
             String identity = source.path("identity").asText();

@@ -63,7 +63,7 @@ public final class KeptArchive implements AutoCloseable {
     /** The backup from its beginning, for a stream of this name. */
     InputStream read(String name) {
         FrozenMessages messages = machine.store().freeze();
-        Stream<ArchiveEntry> head = FeatureEntry.freeze(machine, name, state(messages.state()), 0);
+        Stream<ArchiveEntry> head = FeatureEntry.freeze(machine, name, state(messages.state()), null, 0);
         Stream<ArchiveEntry> consumers = machine.consumers().stream().map(each -> ConsumerEntry.write(each, 0));
         return new Encoder(Stream.concat(head, consumers).iterator(), messages);
     }

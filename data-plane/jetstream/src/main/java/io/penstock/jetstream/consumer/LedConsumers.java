@@ -8,6 +8,7 @@ import io.penstock.jetstream.consumer.ack.AckSubject;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
+import io.penstock.jetstream.consumer.context.CopyHolds;
 import io.penstock.jetstream.consumer.context.Handovers;
 import io.penstock.jetstream.consumer.delivery.Puller;
 import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
@@ -74,7 +75,8 @@ public final class LedConsumers implements StreamEvents {
             BooleanSupplier moving,
             PromotionCheck check) {
         this.standby = new Standby(account, machine, check);
-        this.context = new ConsumerContext(group, account, machine, moving, standby::handingOver, new Handovers());
+        this.context = new ConsumerContext(
+                group, account, machine, moving, standby::handingOver, new Handovers(), new CopyHolds());
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
@@ -111,6 +113,11 @@ public final class LedConsumers implements StreamEvents {
         watches.clear();
         givenUp.stop();
         counts.restart();
+        holds().clear();
+    }
+
+    public CopyHolds holds() {
+        return context.holds();
     }
 
     /** Sets the timers again: the stream rests no more, or a suspension of the account began or ended. */

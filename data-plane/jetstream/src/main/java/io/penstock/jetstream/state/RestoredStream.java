@@ -5,6 +5,7 @@ import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.EarlierJobs;
 import io.penstock.jetstream.state.feature.UnclaimedMessages;
 import io.penstock.jetstream.state.header.PublishHeaders;
+import io.penstock.jetstream.state.resend.Outbox;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.SourcePositions;
@@ -15,6 +16,7 @@ import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.store.MemoryStreamStore;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -26,6 +28,9 @@ import java.util.Set;
 public final class RestoredStream {
     /** The control plane puts the snapshot's or export's id into the stream's metadata under this key. */
     public static final String RESTORED_FROM = "penstock.restored_from";
+
+    /** Marks a republishing stream while its whole account is restored or imported, so that its receiver may come later. */
+    public static final String AWAITS_RESTORE = "penstock.awaits_restore";
 
     private final StreamMachine scratch;
     private final long now;
@@ -65,6 +70,17 @@ public final class RestoredStream {
     public void finishedJob(long sequence) {
         if (scratch.messages().safeRules()) {
             scratch.features().finishedJobs().add(sequence);
+        }
+    }
+
+    /** Takes what the receiver lacked at the backup. If this stream is restored alone, the receiver has long had that. */
+    public void unconfirmed(long confirmed, long lastSequence, List<Outbox.Entry> held) {
+        StreamConfig config = scratch.config();
+        if (scratch.messages().safeRules()
+                && config.republish() != null
+                && config.metadata().containsKey(AWAITS_RESTORE)) {
+            long producer = (now ^ (long) config.name().hashCode() << 31) >>> 1 | 1;
+            scratch.features().outbox().restore(producer, confirmed, lastSequence, held);
         }
     }
 

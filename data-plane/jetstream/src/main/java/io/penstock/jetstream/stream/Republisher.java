@@ -15,6 +15,7 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordApplier;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.resend.Outbox;
 import io.penstock.protocol.Subjects;
@@ -217,8 +218,25 @@ public final class Republisher implements StreamFeature {
             window.skip(told);
             return 1;
         }
+        if (awaitsReceiver(entry)) {
+            rewind(SILENCE_NANOS);
+            return 0;
+        }
         publish(entry, Audience.STREAM);
         return entry.bytes();
+    }
+
+    private boolean awaitsReceiver(Outbox.Entry entry) {
+        if (!machine.config().metadata().containsKey(RestoredStream.AWAITS_RESTORE)) {
+            return false;
+        }
+        String subject = form.subject(entry.message());
+        return subject != null && account.client().streamFor(subject) == null;
+    }
+
+    /** The account's streams have answered for everything up to this sequence. The outbox learns it later. */
+    public long confirmed() {
+        return producer == outbox.producer() ? Math.max(window.confirmed(), outbox.confirmed()) : outbox.confirmed();
     }
 
     private void publish(Outbox.Entry entry, Audience audience) {

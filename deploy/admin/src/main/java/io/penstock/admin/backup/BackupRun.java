@@ -115,10 +115,7 @@ final class BackupRun {
             throws IOException {
         Nodes nodes = context.nodes(installation, overview.regions(), "backup " + backup.id());
         StreamBackup streams = new StreamBackup(nodes, backup, context.workers());
-        streams.copy(installation.accounts().stream()
-                .filter(Installation.Account::hasJetStream)
-                .map(Installation.Account::id)
-                .toList());
+        streams.copy(installation.accounts());
         progress.phase("Copying usage reports");
         UsageReports reports = new UsageReports(nodes, backup);
         List<Manifest.Usage> usage = reports.save();

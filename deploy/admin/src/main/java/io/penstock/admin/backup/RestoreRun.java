@@ -247,6 +247,7 @@ final class RestoreRun {
             throw new AdminException("the nodes did not take everything, so tenants are still kept out."
                     + " Remove the cause and run this restore again, or accept the loss with --allow-missing.");
         }
+        streams.resume();
     }
 
     private void awaitClaims(Installation installation, String phase) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.support.snapshot.CopyOrder.Route;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -72,20 +73,63 @@ class CopyOrderTest {
     }
 
     @Test
-    void aStreamWhoseSchedulesFireAtItsRestoreComesAfterTheirReceiver() {
+    void aStreamWithSchedulesComesBeforeTheOneThatItRepublishesTo() {
         assertThat(order(
-                        "'name': 'TIMERS', 'allow_msg_schedules': true, 'republish': {'dest': 'jobs.>'}",
-                        "'name': 'JOBS', 'subjects': ['jobs.*']"))
-                .containsExactly("JOBS", "TIMERS");
+                        "'name': 'JOBS', 'subjects': ['jobs.*']",
+                        "'name': 'TIMERS', 'allow_msg_schedules': true, 'republish': {'dest': 'jobs.>'}"))
+                .containsExactly("TIMERS", "JOBS");
     }
 
     @Test
-    void theMirrorOfAnotherAccountsStreamComesEarlyWithItsOwnMirror() {
+    void aRingIsCutAtItsDeadLettersWhoseSenderIsHeld() {
         CopyOrder order = of(
-                "'name': 'OWN'",
-                "'name': 'SHARED', 'mirror': {'name': 'OWN', 'external': {'api': 'other'}}",
-                "'name': 'COPY', 'mirror': {'name': 'SHARED'}");
-        assertThat(names(order.externalMirrors())).containsExactly("COPY", "SHARED");
+                "'name': 'RETRY', 'subjects': ['retry'], 'retention': 'workqueue'",
+                "'name': 'JOBS', 'sources': [{'name': 'RETRY'}], 'description': 'retry'",
+                "'name': 'OTHER'");
+        assertThat(names(order.all())).containsExactly("RETRY", "JOBS", "OTHER");
+        assertThat(order.held())
+                .extracting(held -> held.info().at("/config/name").asText() + " " + held.deadLetters())
+                .containsExactly("RETRY false", "JOBS true");
+    }
+
+    @Test
+    void importsOrderTheStreamsOfSeveralAccounts() {
+        List<Route> routes = List.of(
+                new Route("y", "x.API.CONSUMER.>", "x", "$JS.API.CONSUMER.>"),
+                new Route("y", "out.*", "z", "via.$1"),
+                new Route("z", "via.*", "x", "in.*"));
+        assertThat(across(
+                        routes,
+                        "'name': 'x.IN', 'subjects': ['in.*']",
+                        "'name': 'x.LOG'",
+                        "'name': 'y.TAKER', 'sources': [{'name': 'x.JOBS', 'external': {'api': 'x.API'}}],"
+                                + " 'republish': {'dest': 'out.a'}",
+                        "'name': 'x.JOBS', 'retention': 'workqueue'",
+                        "'name': 'y.MIRROR', 'mirror': {'name': 'x.LOG', 'external': {'api': 'x.API'}}"))
+                .containsExactly("x.JOBS", "y.TAKER", "x.IN", "y.MIRROR", "x.LOG");
+    }
+
+    @Test
+    void anotherAccountCannotUpsetTheOrderWithinOne() {
+        assertThat(across(
+                        List.of(new Route("x", "out", "y", "out"), new Route("y", "back", "x", "back")),
+                        "'name': 'x.FIRST', 'subjects': ['back']",
+                        "'name': 'x.SECOND', 'sources': [{'name': 'x.FIRST'}], 'republish': {'dest': 'out'}",
+                        "'name': 'y.RING', 'subjects': ['out'], 'republish': {'dest': 'back'}"))
+                .containsSubsequence("x.FIRST", "x.SECOND");
+    }
+
+    /** A stream's name begins with its account. */
+    private static List<String> across(List<Route> routes, String... configs) {
+        List<JsonNode> infos = Stream.of(configs)
+                .map(config -> json("{'config': {" + config + "}}"))
+                .toList();
+        return names(new CopyOrder(
+                        infos,
+                        _ -> List.of(),
+                        info -> info.at("/config/name").asText().substring(0, 1),
+                        routes)
+                .all());
     }
 
     @Test

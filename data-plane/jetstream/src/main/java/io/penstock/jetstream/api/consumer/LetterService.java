@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.consumer;
 
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.api.request.Immediate;
+import io.penstock.jetstream.consumer.context.CopyHolds;
 import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
@@ -150,6 +151,11 @@ public final class LetterService {
         String refusal = deleteRefusal(stream.machine().config());
         if (refusal != null) {
             reply.accept(LetterReply.refused(refusal));
+            return;
+        }
+        if (stream.ledConsumers().holds().keepsRedriven(stream.group().loop().steady())) {
+            // A refusal would let a cancelled redrive end, and leave its last batch in both places.
+            reply.accept(new LetterReply(LetterReply.Status.UNANSWERED, CopyHolds.CAUSE + stream.name(), Headers.NONE));
             return;
         }
         if (!request.uncopied().isEmpty()) {

@@ -43,6 +43,7 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
@@ -78,6 +79,10 @@ public final class BackupRequests {
         }
         StreamLeader stream = Calls.stream(call, name);
         SnapshotRequest request = JetStreamJson.read(call.body(), SnapshotRequest.class, options.strict());
+        if (request.hold() != null) {
+            hold(call, stream, request.hold());
+            return;
+        }
         String route = request.deliverSubject() == null ? "" : Subjects.fromUtf8(request.deliverSubject());
         boolean reserved = Management.isApi(route) || (Management.isInbox(route) && !call.trusted());
         if (reserved || !Subjects.isValidLiteral(route)) {
@@ -102,6 +107,18 @@ public final class BackupRequests {
                     fields.set("state", JetStreamJson.tree(state));
                     Responder.ok(call, SNAPSHOT, fields);
                 });
+    }
+
+    private static void hold(ApiCall call, StreamLeader stream, SnapshotRequest.Hold hold) {
+        Calls.expectManagement(call);
+        boolean held = stream.ledConsumers()
+                .holds()
+                .set(
+                        String.valueOf(hold.id()),
+                        stream.group().loop().steady(),
+                        TimeUnit.SECONDS.toNanos(hold.seconds()),
+                        hold.deadLetters());
+        Responder.ok(call, SNAPSHOT, JetStreamJson.object().put("held", held));
     }
 
     public void restore(ApiCall call, String name) throws InvalidJsonException {

@@ -29,7 +29,8 @@ public record ConsumerContext(
         StreamMachine machine,
         BooleanSupplier moving,
         BooleanSupplier handingOver,
-        Handovers handovers) {
+        Handovers handovers,
+        CopyHolds holds) {
     public GroupContext group() {
         return shared.context();
     }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer.deadletter;
 
 import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.CopyHolds;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -137,7 +138,10 @@ final class LetterSender {
             return;
         }
         steps.ask(target, new LetterRequest.Store(letters().producer(), subject, batch), reply -> {
-            if (reply.stored() > 0) {
+            if (reply.stored() > 0
+                    && context.holds().keepsDeadLetters(context.loop().steady())) {
+                steps.retry(CopyHolds.CAUSE + context.streamName());
+            } else if (reply.stored() > 0) {
                 ReceiverNotes.write(context.group(), context.machine(), target, false);
                 settle(batch.get(reply.stored() - 1).number(), DeadLetter.Outcome.STORED);
             } else {

@@ -15,7 +15,7 @@ public enum StateKind {
 
     FINISHED_JOBS(15, Transfer.MEMORY_RESTART),
 
-    /** A restored or promoted stream republishes only what it stores itself. */
+    /** A promoted stream republishes only what it stores itself. A backup has only the unconfirmed messages. */
     OUTBOX(14, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),
     /** They describe one stream's log. A promoted standby notes those of its last cut in its metadata. */
     EPOCHS(13, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER),

@@ -94,6 +94,17 @@ public final class Outbox implements OptionalState {
         }
     }
 
+    /** Begins in a restored stream, whose subscribers have had every message. Those that are not held come from the store. */
+    public void restore(long newProducer, long confirmedUpTo, long lastSequence, List<Entry> entries) {
+        clear();
+        producer = newProducer;
+        confirmed = confirmedUpTo;
+        last = lastSequence;
+        told = last;
+        released = last;
+        entries.forEach(this::hold);
+    }
+
     /** The pattern of the stored subjects that are republished, in wire bytes. */
     public static String source(Republish config) {
         return config.src().isEmpty() ? ">" : Subjects.fromUtf8(config.src());

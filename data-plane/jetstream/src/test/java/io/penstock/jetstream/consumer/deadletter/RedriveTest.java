@@ -7,10 +7,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.PublishRights;
+import io.penstock.jetstream.TestingMessage;
+import io.penstock.jetstream.TestingSimCluster;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.TestingWorker;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +65,71 @@ class RedriveTest {
         assertThat(worker.status().get("pending")).isEmpty();
         assertThat(state()).isEqualTo("done");
         assertThat(worker.stored("ORDERS")).isEmpty();
+    }
+
+    private boolean hold(int seconds) {
+        TestingSimNode.Inbox answers = node.inbox(TestingMessage.MANAGEMENT_INBOX);
+        node.send(
+                "$JS.API.STREAM.SNAPSHOT.DEAD",
+                answers.subject,
+                "{\"hold\":{\"id\":\"b\",\"seconds\":" + seconds + "}}");
+        node.loop.runAll();
+        answers.close();
+        return TestingSimNode.json(answers.take()).get("held").asBoolean();
+    }
+
+    @Test
+    void aBackupsHoldKeepsRedrivenDeadLettersUntilItLapsesAlsoIfTheRedriveIsCancelled() {
+        fail("workqueue", 2);
+        assertThat(hold(60)).isFalse();
+        redrive("{\"all\":true}");
+        redrive("{\"cancel\":true}");
+        node.loop.advance(50 * SECOND);
+        assertThat(hold(60)).isTrue();
+        node.loop.advance(50 * SECOND);
+        assertThat(worker.stored("DEAD")).hasSize(2);
+        assertThat(worker.status().get("redrive").toString()).contains("backup or export has copied stream DEAD");
+
+        node.loop.advance(12 * SECOND);
+
+        assertThat(worker.stored("DEAD")).isEmpty();
+        assertThat(state()).isEqualTo("cancelled");
+        assertThat(hold(0)).isFalse();
+    }
+
+    @Test
+    void onlyManagementSetsAHoldAndANewLeaderDeniesHavingHadIt() {
+        fail("workqueue", 1);
+        assertThat(node.api("STREAM.SNAPSHOT.DEAD", "{\"hold\":{\"id\":\"b\",\"seconds\":60}}")
+                        .at("/error/code")
+                        .asInt())
+                .isEqualTo(403);
+        assertThat(hold(60)).isFalse();
+        node.crash();
+        assertThat(hold(0)).isFalse();
+    }
+
+    @Test
+    void aLeaderThatReturnsDeniesHavingHadAHold() {
+        TestingSimCluster nodes = new TestingSimCluster(1);
+        nodes.create("DEAD", "\"subjects\":[\"dead\"]");
+        BooleanSupplier renew = () -> {
+            TestingSimCluster.Inbox answers = nodes.new Inbox(TestingMessage.MANAGEMENT_INBOX);
+            nodes.send("$JS.API.STREAM.SNAPSHOT.DEAD", answers.subject, "{\"hold\":{\"id\":\"b\",\"seconds\":600}}");
+            Message answer = answers.await(10 * SECOND);
+            answers.close();
+            return TestingSimNode.json(answer).get("held").asBoolean();
+        };
+        assertThat(renew.getAsBoolean()).isFalse();
+        assertThat(renew.getAsBoolean()).isTrue();
+
+        String first = nodes.leader().name;
+        nodes.moveLeader(nodes.follower());
+        nodes.settle();
+        nodes.moveLeader(first);
+        nodes.settle();
+
+        assertThat(renew.getAsBoolean()).isFalse();
     }
 
     @Test

@@ -7,6 +7,8 @@ import io.penstock.admin.support.AdminException;
 import io.penstock.admin.support.Json;
 import io.penstock.admin.support.Settings;
 import io.penstock.admin.support.Trust;
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.Import;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import java.io.IOException;
@@ -31,7 +33,7 @@ public final class Installation {
     public record Region(String name, List<String> urls, boolean connected) {}
 
     /** @param synced whether the nodes have its newest claims */
-    public record Account(String id, boolean hasJetStream, boolean synced) {}
+    public record Account(String id, boolean hasJetStream, boolean synced, String publicKey, List<Import> imports) {}
 
     /** A NATS user. */
     public record Credential(String jwt, String seed) {
@@ -85,10 +87,13 @@ public final class Installation {
     private static Account account(JsonNode view) {
         String id = view.path("account_id").asText();
         try {
+            AccountClaims claims = JwtDecoder.decodeAccount(view.path("jwt").asText());
             return new Account(
                     id,
-                    JwtDecoder.decodeAccount(view.path("jwt").asText()).limits().isJetStreamEnabled(),
-                    view.path("sync_state").asText().equals("synced"));
+                    claims.limits().isJetStreamEnabled(),
+                    view.path("sync_state").asText().equals("synced"),
+                    claims.registered().subject(),
+                    claims.imports());
         } catch (InvalidTokenException e) {
             throw new AdminException("the claims of account " + id + " are damaged: " + e.getMessage(), e);
         }

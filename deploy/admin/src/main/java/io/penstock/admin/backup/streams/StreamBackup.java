@@ -7,22 +7,27 @@ import io.penstock.admin.backup.archive.BackupKey;
 import io.penstock.admin.backup.archive.Manifest;
 import io.penstock.admin.backup.archive.Manifest.StreamCopy;
 import io.penstock.admin.backup.service.AccountGoneException;
+import io.penstock.admin.backup.service.Installation.Account;
 import io.penstock.admin.backup.service.Installation.Region;
 import io.penstock.admin.backup.store.TooLargeException;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.Json;
 import io.penstock.protocol.mqtt.MqttStreams;
+import io.penstock.support.snapshot.CopyHolds;
 import io.penstock.support.snapshot.CopyOrder;
 import io.penstock.support.snapshot.SnapshotReceiver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
@@ -38,9 +43,13 @@ public final class StreamBackup {
     private final AtomicLong parts = new AtomicLong();
     private final List<Place> places = new ArrayList<>();
     private final List<String> regionsAway = new ArrayList<>();
+    private Imports imports;
 
-    /** @param configHash that of the configuration in the stream's part */
-    private record Copied(StreamCopy copy, String configHash) {}
+    /**
+     * @param configHash that of the configuration in the stream's part
+     * @param state as the node reported it for the archive
+     */
+    private record Copied(StreamCopy copy, String configHash, JsonNode state) {}
 
     /** An account's streams in one region. One thread works on it at a time. */
     private static final class Place {
@@ -51,14 +60,21 @@ public final class StreamBackup {
         /** Reasons by the name of a stream. */
         final Map<String, String> failed = new LinkedHashMap<>();
 
+        /** The same for streams whose copy may lack a message. */
+        final Map<String, String> doubts = new LinkedHashMap<>();
+
         /** Why the streams could not be listed, or null. */
         String unlisted;
-
-        boolean empty;
 
         Place(String account, Region region) {
             this.account = account;
             this.region = region;
+        }
+
+        void forget() {
+            copied.clear();
+            failed.clear();
+            doubts.clear();
         }
 
         @Override
@@ -67,8 +83,9 @@ public final class StreamBackup {
         }
     }
 
-    /** A stream as its region has listed it. */
-    private record Listed(Place place, Link link) {}
+    private interface Work<T> {
+        T run(Link link) throws IOException;
+    }
 
     private interface Review {
         void run(Place place, Link link, List<JsonNode> infos) throws IOException;
@@ -80,17 +97,19 @@ public final class StreamBackup {
         this.workers = workers;
     }
 
-    /** The mirrors of other accounts' streams come first. Each account then follows its {@link CopyOrder}, across regions. */
-    public void copy(List<String> accounts) throws IOException {
+    /** Accounts that imports join follow one {@link CopyOrder}, across regions. */
+    public void copy(List<Account> accounts) throws IOException {
+        imports = new Imports(accounts);
         for (Region region : nodes.regions()) {
             if (region.connected()) {
-                accounts.forEach(account -> places.add(new Place(account, region)));
+                accounts.stream()
+                        .filter(Account::hasJetStream)
+                        .forEach(account -> places.add(new Place(account.id(), region)));
             } else {
                 regionsAway.add("all streams in " + region.name() + ": account-service reaches none of its nodes");
             }
         }
-        pass("Copying mirrors", (place, _, infos) -> place.empty = infos.isEmpty(), /* all= */ false);
-        pass("Copying streams", (_, _, _) -> {}, /* all= */ true);
+        pass("Copying streams", (_, _, _) -> {});
     }
 
     /**
@@ -98,9 +117,7 @@ public final class StreamBackup {
      * streams, so call this right after its snapshot.
      */
     public void catchUp() throws IOException {
-        // An account that was empty may have its first stream by now.
-        places.forEach(place -> place.empty = false);
-        pass("Looking for streams that changed meanwhile", StreamBackup::noteChanges, /* all= */ true);
+        pass("Looking for streams that changed meanwhile", StreamBackup::noteChanges);
     }
 
     private static void noteChanges(Place place, Link link, List<JsonNode> infos) throws IOException {
@@ -119,48 +136,131 @@ public final class StreamBackup {
                     // A sealed stream claims to be whole, so it is copied again.
                     place.copied.remove(name);
                 } else if (changed) {
-                    place.copied.put(name, new Copied(before.copy().withConfig(config), before.configHash()));
+                    place.copied.put(
+                            name, new Copied(before.copy().withConfig(config), before.configHash(), before.state()));
                 }
             } else if (!place.failed.containsKey(name)) {
                 place.copied.remove(name);
+                place.doubts.remove(name);
             }
         }
     }
 
-    /** @param all whether to copy every stream that is not copied yet, or only the mirrors of other accounts' streams */
-    private void pass(String phase, Review review, boolean all) throws IOException {
-        Map<String, List<Place>> open = places.stream()
-                .filter(place -> !place.empty && place.unlisted == null)
-                .collect(Collectors.groupingBy(place -> place.account, LinkedHashMap::new, Collectors.toList()));
-        workers.each(phase, open.values(), account -> {
-            List<Link> links = new ArrayList<>();
-            List<JsonNode> infos = new ArrayList<>();
-            IdentityHashMap<JsonNode, Listed> where = new IdentityHashMap<>();
-            try {
-                for (Place place : account) {
-                    Link link = nodes.link(place.account, place.region);
-                    links.add(link);
-                    for (JsonNode info : listNew(place, link, review)) {
-                        infos.add(info);
-                        where.put(info, new Listed(place, link));
-                    }
-                }
-                CopyOrder order = new CopyOrder(infos, info -> all ? consumers(where.get(info), info) : List.of());
-                for (JsonNode info : all ? order.all() : order.externalMirrors()) {
-                    copyNew(where.get(info).place, where.get(info).link, info);
-                }
+    /** Copies every stream that is not copied yet. */
+    private void pass(String phase, Review review) throws IOException {
+        Map<String, List<Place>> groups = places.stream()
+                .filter(place -> place.unlisted == null)
+                .collect(Collectors.groupingBy(
+                        place -> imports.groupOf(place.account), LinkedHashMap::new, Collectors.toList()));
+        workers.each(phase, groups.values(), group -> {
+            try (GroupCopy copy = new GroupCopy(group)) {
+                copy.run(review);
             } catch (UncheckedIOException e) {
                 throw e.getCause();
-            } catch (AccountGoneException e) {
-                for (Place place : account) {
-                    place.copied.clear();
-                    place.failed.clear();
-                    place.empty = true;
-                }
-            } finally {
-                links.forEach(Link::close);
             }
         });
+    }
+
+    /** One pass over accounts that imports join. It keeps connections open only for the account whose turn it is. */
+    private final class GroupCopy implements AutoCloseable {
+        private final List<Place> group;
+        private final IdentityHashMap<JsonNode, Place> where = new IdentityHashMap<>();
+        private final Map<Place, Link> links = new HashMap<>();
+
+        /** Holds are renewed by another thread, so they have connections of their own. Each release closes one. */
+        private final Map<Place, Link> holdLinks = new ConcurrentHashMap<>();
+
+        private final Map<String, CopyHolds> holds = new HashMap<>();
+        private final Set<String> gone = new HashSet<>();
+
+        GroupCopy(List<Place> group) {
+            this.group = group;
+        }
+
+        void run(Review review) throws IOException {
+            List<JsonNode> infos = new ArrayList<>();
+            for (Place place : group) {
+                for (JsonNode info :
+                        at(place, link -> listNew(place, link, review)).orElse(List.of())) {
+                    infos.add(info);
+                    where.put(info, place);
+                }
+            }
+            CopyOrder order =
+                    new CopyOrder(infos, this::consumers, this::accountOf, imports.around(group.getFirst().account));
+            Map<String, List<CopyOrder.Held>> held =
+                    order.held().stream().collect(Collectors.groupingBy(stream -> accountOf(stream.info())));
+            for (JsonNode info : order.all()) {
+                Place place = where.get(info);
+                if (held.containsKey(place.account)) {
+                    holds.put(place.account, new CopyHolds(held.remove(place.account), this::askLeader));
+                }
+                Copied copied = at(place, link -> copyNew(place, link, info)).orElse(null);
+                CopyHolds own = holds.get(place.account);
+                if (own != null && !own.release(info, copied == null ? info.path("state") : copied.state())) {
+                    place.doubts.put(name(info), CopyHolds.LAPSED);
+                }
+            }
+        }
+
+        private String accountOf(JsonNode info) {
+            return where.get(info).account;
+        }
+
+        /** Empty if the work gives null, or the account is deleted. */
+        private <T> Optional<T> at(Place place, Work<T> work) throws IOException {
+            if (gone.contains(place.account)) {
+                return Optional.empty();
+            }
+            if (links.keySet().stream().anyMatch(open -> !open.account.equals(place.account))) {
+                closeLinks();
+            }
+            try {
+                return Optional.ofNullable(
+                        work.run(links.computeIfAbsent(place, _ -> nodes.link(place.account, place.region))));
+            } catch (AccountGoneException _) {
+                gone.add(place.account);
+                group.stream()
+                        .filter(other -> other.account.equals(place.account))
+                        .forEach(Place::forget);
+                return Optional.empty();
+            }
+        }
+
+        /** A stream that does not answer has none; its copy then reports the failure. */
+        private List<JsonNode> consumers(JsonNode info) {
+            try {
+                return at(where.get(info), link -> link.retrying(() -> link.consumers(name(info))))
+                        .orElse(List.of());
+            } catch (BrokerException _) {
+                return List.of();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        private JsonNode askLeader(JsonNode info, ObjectNode body) throws IOException {
+            Place place = where.get(info);
+            Link link = holdLinks.computeIfAbsent(place, _ -> nodes.link(place.account, place.region));
+            try {
+                return link.retrying(() -> link.api("STREAM.SNAPSHOT." + name(info), body));
+            } finally {
+                if (body.at("/hold/seconds").asInt() == 0) {
+                    link.close();
+                }
+            }
+        }
+
+        private void closeLinks() {
+            links.values().forEach(Link::close);
+            links.clear();
+        }
+
+        @Override
+        public void close() {
+            holds.values().forEach(CopyHolds::close);
+            closeLinks();
+        }
     }
 
     private static List<JsonNode> listNew(Place place, Link link, Review review) throws IOException {
@@ -173,17 +273,6 @@ public final class StreamBackup {
         } catch (BrokerException e) {
             place.unlisted = e.getMessage();
             return List.of();
-        }
-    }
-
-    /** A stream that does not answer has none; its copy then reports the failure. */
-    private static List<JsonNode> consumers(Listed listed, JsonNode info) {
-        try {
-            return listed.link.retrying(() -> listed.link.consumers(name(info)));
-        } catch (BrokerException _) {
-            return List.of();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 
@@ -205,10 +294,11 @@ public final class StreamBackup {
         return infos;
     }
 
-    private void copyNew(Place place, Link link, JsonNode info) throws IOException {
+    /** Null if nothing was copied. */
+    private Copied copyNew(Place place, Link link, JsonNode info) throws IOException {
         String name = name(info);
         if (place.copied.containsKey(name)) {
-            return;
+            return null;
         }
         String part = "stream-%06d".formatted(parts.incrementAndGet());
         try {
@@ -220,6 +310,7 @@ public final class StreamBackup {
                 place.failed.put(name, e.getMessage());
             }
         }
+        return place.copied.get(name);
     }
 
     private Copied copyInTurn(Place place, Link link, JsonNode info, String partName) throws IOException {
@@ -249,7 +340,7 @@ public final class StreamBackup {
                     info.hasNonNull("superseded_by"),
                     null,
                     part);
-            return new Copied(copy, hash(config));
+            return new Copied(copy, hash(config), state);
         } catch (SnapshotReceiver.BrokenException e) {
             throw new BrokerException(e.getMessage(), e);
         }
@@ -269,6 +360,8 @@ public final class StreamBackup {
             if (place.unlisted != null) {
                 missing.add("streams of " + place + ": " + place.unlisted);
             }
+            place.doubts.forEach(
+                    (name, reason) -> missing.add("part of stream " + name + " of " + place + ": " + reason));
             place.failed.forEach((name, reason) -> {
                 if (!place.copied.containsKey(name)) {
                     missing.add("stream " + name + " of " + place + ": " + reason);

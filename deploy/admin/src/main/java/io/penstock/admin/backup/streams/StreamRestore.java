@@ -13,6 +13,7 @@ import io.penstock.admin.support.Pause;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.protocol.text.StreamBirth;
+import io.penstock.support.snapshot.RestorePause;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -49,6 +50,9 @@ public final class StreamRestore {
 
     /** The streams whose archives this run has begun to send. */
     private final Set<StreamCopy> sent = ConcurrentHashMap.newKeySet();
+
+    /** The streams that wait under a {@link RestorePause}. */
+    private final Set<StreamCopy> paused = ConcurrentHashMap.newKeySet();
 
     private interface Step {
         void run(Link link, StreamCopy stream, String name) throws IOException;
@@ -118,11 +122,29 @@ public final class StreamRestore {
             try {
                 JsonNode info = link.retrying(() -> restore(link, stream, name, survivors));
                 created.put(stream, info.path("created").asText());
+                if (RestorePause.isPaused(info.path("config"))) {
+                    paused.add(stream);
+                }
                 if (!name.equals(stream.name())) {
                     warn(stream, "is restored as " + name + ", because another region had a stream of its name");
                 }
             } catch (BrokerException e) {
                 failed.add(describe(stream) + ": " + e.getMessage());
+            }
+        });
+    }
+
+    /** Starts the schedules, mirrors and sources of streams that republish. Call it once no further stream will be restored. */
+    public void resume() throws IOException {
+        if (paused.isEmpty()) {
+            return;
+        }
+        each("Starting streams that republish", (link, stream, name) -> {
+            if (paused.contains(stream)) {
+                link.retrying(() -> {
+                    JsonNode info = link.api("STREAM.INFO." + name, Json.object());
+                    return link.api("STREAM.UPDATE." + name, RestorePause.resumed(StreamPart.configOf(info)));
+                });
             }
         });
     }
@@ -184,6 +206,7 @@ public final class StreamRestore {
             }
             sent.add(stream);
             keepBirth(config, stream);
+            RestorePause.apply(config);
             String subject = begin(link, stream, config, start.state());
             int chunkBytes = (int) Math.min(CHUNK_BYTES, link.connection().getMaxPayload());
             for (byte[] chunk = in.readNBytes(chunkBytes); chunk.length > 0; chunk = in.readNBytes(chunkBytes)) {

@@ -3,6 +3,7 @@ package io.penstock.admin.backup.service;
 import static io.penstock.admin.TestingHttpService.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import io.penstock.admin.TestingHttpService;
 import io.penstock.admin.accountservice.AccountServiceException;
@@ -63,8 +64,8 @@ class InstallationTest {
                         .formatted(without));
 
         assertThat(installation.accounts())
-                .containsExactly(
-                        new Installation.Account("a", true, true), new Installation.Account("d", false, false));
+                .extracting(Installation.Account::id, Installation.Account::hasJetStream, Installation.Account::synced)
+                .containsExactly(tuple("a", true, true), tuple("d", false, false));
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Message;
 import io.penstock.admin.backup.archive.Backup;
 import io.penstock.admin.backup.archive.BackupKey;
 import io.penstock.admin.backup.archive.Catalog;
@@ -14,6 +15,7 @@ import io.penstock.admin.backup.archive.Manifest;
 import io.penstock.admin.backup.archive.Manifest.StreamCopy;
 import io.penstock.admin.backup.service.Installation;
 import io.penstock.admin.backup.store.FolderStore;
+import io.penstock.admin.backup.store.Store;
 import io.penstock.admin.backup.work.Progress;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.protocol.jetstream.GoTime;
@@ -24,9 +26,12 @@ import io.penstock.testkit.ServerProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +40,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a backup holds and a restore brings back, on one shared node. */
@@ -50,6 +56,7 @@ class StreamCopiesWireTest {
     private Nodes nodes;
     private Link link;
     private Backup backup;
+    private boolean acted;
 
     @BeforeAll
     static void start(@TempDir Path folder) {
@@ -70,7 +77,24 @@ class StreamCopiesWireTest {
     }
 
     private static Backup begin(Path folder) throws IOException {
-        return new Catalog(new FolderStore(folder), List.of(new BackupKey("key", "A".repeat(43) + "=")), _ -> {})
+        return begin(new FolderStore(folder));
+    }
+
+    /** Runs the action when the first stream is frozen, and before any other is. */
+    private void afterFirstStream(Path folder, Executable action) throws IOException {
+        Store files = new FolderStore(folder);
+        backup = begin((Store) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Store.class}, (_, method, arguments) -> {
+                    if (Arrays.toString(arguments).contains("stream-000001") && !acted) {
+                        acted = true;
+                        action.execute();
+                    }
+                    return method.invoke(files, arguments);
+                }));
+    }
+
+    private static Backup begin(Store store) throws IOException {
+        return new Catalog(store, List.of(new BackupKey("key", "A".repeat(43) + "=")), _ -> {})
                 .begin(Instant.EPOCH, "OPERATOR");
     }
 
@@ -102,7 +126,7 @@ class StreamCopiesWireTest {
 
     private StreamBackup copy(Nodes from) throws IOException {
         StreamBackup streams = new StreamBackup(from, backup, workers);
-        streams.copy(List.of("a"));
+        streams.copy(List.of(TENANT.a));
         return streams;
     }
 
@@ -110,6 +134,7 @@ class StreamCopiesWireTest {
         StreamRestore restore = new StreamRestore(nodes, backup, copies, workers);
         restore.restore(/* survivors= */ false);
         assertThat(restore.failed()).isEmpty();
+        restore.resume();
         return restore;
     }
 
@@ -155,6 +180,126 @@ class StreamCopiesWireTest {
         stream("CREATE", "B_MIRROR", ",'mirror':{'name':'Q'}");
 
         assertThat(copy(nodes).copies()).extracting(StreamCopy::name).containsExactly("Q", "A_DEAD", "B_MIRROR");
+    }
+
+    private void consumer(String stream, String filter, String deadLetters) throws IOException {
+        link.api(
+                "CONSUMER.CREATE." + stream + ".c",
+                json("{'stream_name':'" + stream + "','config':{'durable_name':'c','ack_policy':'explicit',"
+                        + "'filter_subject':'" + filter + "',"
+                        + "'metadata':{'penstock.dead_letter_subject':'" + deadLetters + "'}}}"));
+    }
+
+    private Message next(String stream) throws Exception {
+        return link.connection().getConsumerContext(stream, "c").next(Link.ANSWER);
+    }
+
+    private JsonNode status(String stream) throws IOException {
+        return link.api("CONSUMER.STATUS." + stream + ".c", json("{}"));
+    }
+
+    private void makeADeadLetter() throws Exception {
+        stream("CREATE", "DEAD", "");
+        stream("CREATE", "Q", ",'retention':'workqueue'");
+        consumer("Q", "Q", "DEAD");
+        publish("Q");
+        next("Q").term();
+        await().until(() -> at("Q", "/state/messages").equals("0"));
+    }
+
+    private void redriveAsFarAsItGoes() throws IOException {
+        link.api("CONSUMER.REDRIVE.Q.c", json("{'all':true}"));
+        await().until(() -> status("Q").path("redrive").toString().matches(".*(\"done\",|backup or export).*"));
+    }
+
+    @Test
+    void aJobThatIsRedrivenDuringTheBackupIsInItAndTheRedriveGoesOn(@TempDir Path folder) throws Exception {
+        makeADeadLetter();
+        afterFirstStream(folder, this::redriveAsFarAsItGoes);
+
+        StreamBackup streams = copy(nodes);
+
+        assertThat(acted).isTrue();
+        assertThat(streams.copies())
+                .extracting(StreamCopy::name, StreamCopy::messages)
+                .contains(tuple("DEAD", 1L));
+        assertThat(streams.missing()).isEmpty();
+        await().until(() -> status("Q").at("/redrive/state").asText().equals("done"));
+        assertThat(at("DEAD", "/state/messages")).isEqualTo("0");
+    }
+
+    @Test
+    void aLapsedHoldMakesTheBackupIncompleteUnlessItsStreamWasReplaced(@TempDir Path folder) throws Exception {
+        makeADeadLetter();
+        link.api("STREAM.PURGE.DEAD", json("{}"));
+        afterFirstStream(folder, () -> {
+            link.api("STREAM.DELETE.DEAD", json("{}"));
+            stream("CREATE", "DEAD", "");
+        });
+
+        StreamBackup streams = copy(nodes);
+        assertThat(streams.missing()).singleElement().asString().startsWith("part of stream DEAD");
+
+        streams.catchUp();
+        assertThat(streams.missing()).isEmpty();
+    }
+
+    @Test
+    void aDeadLetterThatClosesARingDuringTheBackupIsInIt(@TempDir Path folder) throws Exception {
+        stream("CREATE", "A", ",'retention':'workqueue','subjects':['a.*']");
+        stream("CREATE", "B", ",'retention':'workqueue','subjects':['b.*']");
+        consumer("A", "a.job", "b.dead");
+        consumer("B", "b.job", "a.dead");
+        publish("b.job");
+        afterFirstStream(folder, () -> {
+            next("B").term();
+            await().until(() -> at("B", "/state/messages").equals("0")
+                    || status("B").toString().contains("backup or export"));
+        });
+
+        assertThat(copy(nodes).copies())
+                .extracting(StreamCopy::name, StreamCopy::messages)
+                .containsExactly(tuple("A", 0L), tuple("B", 1L));
+        await().until(() -> at("B", "/state/messages").equals("0"));
+        assertThat(at("A", "/state/messages")).isEqualTo("1");
+    }
+
+    @Test
+    void copiesAStreamBeforeTheImportersStreamThatItRepublishesTo() throws IOException {
+        stream("CREATE", "OUT", ",'republish':{'src':'OUT','dest':'out.job'}");
+        try (Link importer = nodes.link("b", nodes.regions().getFirst())) {
+            importer.api("STREAM.CREATE.IN", json("{'name':'IN','subjects':['in.*']}"));
+            publish("OUT");
+            await().until(() ->
+                    importer.info("IN").orElseThrow().at("/state/messages").asInt() == 1);
+            StreamBackup streams = new StreamBackup(nodes, backup, workers);
+
+            streams.copy(List.of(TENANT.b, TENANT.a));
+
+            assertThat(streams.copies().stream()
+                            .sorted(Comparator.comparing(copy -> copy.part().name())))
+                    .extracting(StreamCopy::name)
+                    .containsExactly("OUT", "IN");
+        }
+    }
+
+    @Test
+    void aRepublishingStreamIsCopiedFirstAndTakesNothingUntilItsReceiverIsRestored() throws IOException {
+        stream("CREATE", "A_JOBS", "");
+        stream("CREATE", "FEED", ",'sources':[{'name':'LATE'}],'republish':{'src':'LATE','dest':'A_JOBS'}");
+        List<StreamCopy> copies = copy(nodes).copies();
+        assertThat(copies).extracting(StreamCopy::name).containsExactly("FEED", "A_JOBS");
+        deleteAll();
+        stream("CREATE", "LATE", "");
+        publish("LATE");
+
+        new StreamRestore(nodes, backup, copies.subList(0, 1), workers).restore(/* survivors= */ false);
+        assertThat(at("FEED", "/config/metadata/penstock.suspended")).isEqualTo("true");
+        restore(copies);
+
+        await().until(() -> at("A_JOBS", "/state/messages").equals("1"));
+        assertThat(link.info("FEED").orElseThrow().at("/config/metadata").toString())
+                .doesNotContain("suspended", "awaits");
     }
 
     @Test

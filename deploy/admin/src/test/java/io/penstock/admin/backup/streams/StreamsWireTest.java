@@ -137,7 +137,7 @@ class StreamsWireTest {
 
     private StreamBackup copy() throws IOException {
         StreamBackup streams = new StreamBackup(nodes, backup, workers);
-        streams.copy(List.of("a"));
+        streams.copy(List.of(new Installation.Account("a", true, true, "A", List.of())));
         return streams;
     }
 

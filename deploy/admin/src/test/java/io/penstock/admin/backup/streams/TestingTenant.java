@@ -3,12 +3,15 @@ package io.penstock.admin.backup.streams;
 import io.penstock.admin.backup.service.Installation;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountLimits;
+import io.penstock.claims.Export;
+import io.penstock.claims.Import;
 import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.OperatorClaims;
 import io.penstock.claims.Permissions;
+import io.penstock.claims.ShareKind;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
@@ -16,7 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
 
-/** An operator with one tenant. Every login is the tenant's management user. */
+/** An operator with the account {@code a}, and {@code b}, which imports its {@code out.>} as {@code in.>}. Every login is a management user. */
 final class TestingTenant implements Nodes.Logins {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -24,7 +27,10 @@ final class TestingTenant implements Nodes.Logins {
     final String trust;
 
     final String devicePassword;
+    final Installation.Account a;
+    final Installation.Account b;
     private final Installation.Credential manager;
+    private final Installation.Credential importer;
 
     TestingTenant() {
         NKeyPair operator = NKeyPair.generate(KeyType.OPERATOR, RANDOM);
@@ -39,27 +45,48 @@ final class TestingTenant implements Nodes.Logins {
         String device = NKeyPair.generate(KeyType.USER, RANDOM).publicKey();
         devicePassword =
                 JwtEncoder.encode(UserClaims.of(device, "d", account, UserLimits.SCOPED, List.of()), devices, 1);
+        AccountLimits limits =
+                AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, 0, 0, 0, false));
+        SigningKey managing = new SigningKey(
+                management.publicKey(), new SigningKey.Scope("penstock-management", UserLimits.UNLIMITED, ""));
+        a = new Installation.Account("a", true, true, account, List.of());
+        b = new Installation.Account(
+                "b",
+                true,
+                true,
+                NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey(),
+                List.of(new Import("out", "out.>", account, "", "", "in.>", ShareKind.STREAM, false, false)));
+        AccountClaims importing = AccountClaims.builder(b.publicKey(), "b")
+                .limits(limits)
+                .imports(b.imports())
+                .signingKeys(List.of(managing))
+                .build();
         AccountClaims claims = AccountClaims.builder(account, "a")
-                .limits(AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, 0, 0, 0, false)))
+                .limits(limits)
+                .exports(List.of(Export.of("out", "out.>", ShareKind.STREAM)))
                 .signingKeys(List.of(
-                        new SigningKey(devices.publicKey(), new SigningKey.Scope("devices", bearer, "")),
-                        new SigningKey(
-                                management.publicKey(),
-                                new SigningKey.Scope("penstock-management", UserLimits.UNLIMITED, ""))))
+                        new SigningKey(devices.publicKey(), new SigningKey.Scope("devices", bearer, "")), managing))
                 .build();
         trust = """
                 operator: "%s"
                 authorization { timeout: 10 }
                 resolver: MEMORY
-                resolver_preload { %s: "%s", %s: "%s" }
+                resolver_preload { %s: "%s", %s: "%s", %s: "%s" }
                 """.formatted(
                 JwtEncoder.encode(
                         OperatorClaims.of(operator.publicKey(), "o", List.of(signer.publicKey()), system), operator, 1),
                 system,
                 JwtEncoder.encode(AccountClaims.builder(system, "SYS").build(), signer, 1),
                 account,
-                JwtEncoder.encode(claims, signer, 1));
-        manager = new Installation.Credential(
+                JwtEncoder.encode(claims, signer, 1),
+                b.publicKey(),
+                JwtEncoder.encode(importing, signer, 1));
+        manager = manager(user, account, management);
+        importer = manager(user, b.publicKey(), management);
+    }
+
+    private static Installation.Credential manager(NKeyPair user, String account, NKeyPair management) {
+        return new Installation.Credential(
                 JwtEncoder.encode(
                         UserClaims.of(user.publicKey(), "u", account, UserLimits.SCOPED, List.of()), management, 1),
                 new String(user.seed(), StandardCharsets.US_ASCII));
@@ -67,7 +94,7 @@ final class TestingTenant implements Nodes.Logins {
 
     @Override
     public Installation.Credential account(String id) {
-        return manager;
+        return id.equals("b") ? importer : manager;
     }
 
     @Override

@@ -1,0 +1,94 @@
+package io.penstock.support.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Keeps jobs from moving against a {@link CopyOrder}: a held stream gives none up until it is copied. Its leader keeps a hold
+ * for a minute, so a copier that dies stops nobody for long. Streams go by the identity of their infos.
+ */
+public final class CopyHolds implements AutoCloseable {
+    /** Why a copy fails if {@link #release} says no. */
+    public static final String LAPSED =
+            "its leader changed or was out of reach, so a dead letter that moved meanwhile may be in no copy";
+
+    private static final int LIFE_SECONDS = 60;
+    private static final int RENEWAL_SECONDS = 10;
+
+    /** Reaches the streams of one account. Called by one thread at a time. */
+    public interface Leaders {
+        /** Sends the body to the stream's {@code STREAM.SNAPSHOT}. */
+        JsonNode ask(JsonNode info, ObjectNode body) throws IOException;
+    }
+
+    private final String id = UUID.randomUUID().toString();
+    private final Leaders leaders;
+    private final IdentityHashMap<JsonNode, Hold> holds = new IdentityHashMap<>();
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
+
+    private static final class Hold {
+        final CopyOrder.Held stream;
+        boolean lapsed;
+
+        Hold(CopyOrder.Held stream) {
+            this.stream = stream;
+        }
+    }
+
+    /** Holds the streams. Call it after their infos were read, and before the account's first stream is copied. */
+    public CopyHolds(List<CopyOrder.Held> streams, Leaders leaders) {
+        this.leaders = leaders;
+        for (CopyOrder.Held stream : streams) {
+            Hold hold = new Hold(stream);
+            holds.put(stream.info(), hold);
+            ask(hold, LIFE_SECONDS);
+        }
+        var _ = timer.scheduleWithFixedDelay(this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private synchronized void renew() {
+        holds.values().forEach(hold -> hold.lapsed |= !ask(hold, LIFE_SECONDS));
+    }
+
+    /** Returns whether the hold was in force until now. A node of 0.6 refuses the request. */
+    private boolean ask(Hold hold, int seconds) {
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        body.putObject("hold").put("id", id).put("seconds", seconds).put("dead_letters", hold.stream.deadLetters());
+        try {
+            return leaders.ask(hold.stream.info(), body).path("held").asBoolean();
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /**
+     * Ends the hold of a stream that is copied, if it has one. Returns false if the copy may lack a job: the hold has lapsed,
+     * and the stream has removed messages.
+     *
+     * @param state that of the copy
+     */
+    public synchronized boolean release(JsonNode info, JsonNode state) {
+        Hold hold = holds.remove(info);
+        return hold == null || (ask(hold, 0) && !hold.lapsed) || removed(state) == removed(info.path("state"));
+    }
+
+    private static long removed(JsonNode state) {
+        return state.path("last_seq").asLong() - state.path("messages").asLong();
+    }
+
+    @Override
+    public synchronized void close() {
+        timer.shutdown();
+        holds.values().forEach(hold -> ask(hold, 0));
+        holds.clear();
+    }
+}
