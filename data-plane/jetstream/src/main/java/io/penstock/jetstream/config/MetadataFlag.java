@@ -16,6 +16,8 @@ public enum MetadataFlag {
     FAILOVER(Failover.KEY),
     /** An unplanned promotion of the mirror skips as many sequences as it may. */
     LONG_GAP("penstock.long_gap"),
+    /** The schedules that the stream has mirrored from another account or domain may fire. */
+    RESUME_SCHEDULES("penstock.resume_schedules"),
     /** Clients cannot delete the stream. */
     DELETION_PROTECTION("penstock.deletion_protection"),
     /** The stream copies nothing from its origins, and its schedules do not fire. */

@@ -8,6 +8,7 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.ScheduleRecord;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -165,9 +166,9 @@ public final class MirrorSchedules implements Waiter {
         long last = machine.store().state().lastSequence();
         boolean copied = in.varint() <= last && (identity.isEmpty() || identity.equals(origin.identity()));
         try {
-            // A standby's index is behind its messages while a cut is under way.
-            if (copied && !StreamRole.of(machine.config()).isStandby()) {
-                return LetterReply.ok(endedAmong(machine, last, in));
+            byte[] ended = copied ? endedAmong(machine, last, in) : null;
+            if (ended != null) {
+                return LetterReply.ok(ended);
             }
         } catch (StorageException e) {
             // The store has reported the damage, and the mirror asks again.
@@ -176,13 +177,20 @@ public final class MirrorSchedules implements Waiter {
                 LetterReply.Status.UNANSWERED, "stream " + origin.name() + " cannot tell its schedules", new byte[0]);
     }
 
+    /** Null if a standby is asked about a message behind its last cut, which its index does not cover yet. */
     private static byte[] endedAmong(StreamMachine origin, long last, ByteReader sequences) {
+        boolean isStandby = StreamRole.of(origin.config()).isStandby();
+        StandbyState standby = origin.features().standby();
+        long indexed = isStandby ? (standby.takesCuts() ? standby.cut().last() : 0) : last;
         ScheduleIndex waiting = origin.features().schedules();
         ByteWriter out = new ByteWriter(32).varint(last).int64(waiting.digest(0));
         var unproven = sequences.hasMore() ? RemovalFeeds.unproven(origin) : null;
-        boolean mayDrop = dropsWaiting(origin.config());
+        boolean mayDrop = dropsWaiting(isStandby && standby.config() != null ? standby.config() : origin.config());
         while (sequences.hasMore()) {
             long sequence = sequences.varint();
+            if (sequence > indexed) {
+                return null;
+            }
             var range = unproven.floorEntry(sequence);
             if (!waiting.contains(sequence)
                     && (range == null || range.getValue() < sequence)

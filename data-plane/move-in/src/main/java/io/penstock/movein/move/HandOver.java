@@ -203,7 +203,7 @@ final class HandOver {
 
     /** Answers the write pause. */
     Duration takeOver() {
-        ObjectNode config = StreamConfigs.atTarget(origin.info(), move.replicas());
+        ObjectNode config = StreamConfigs.takingOver(origin.info(), move.replicas());
         JsonNode taken;
         outcomeUnknown = true;
         try {

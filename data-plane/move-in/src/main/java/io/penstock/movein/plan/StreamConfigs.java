@@ -39,6 +39,8 @@ public final class StreamConfigs {
     /** What a mirror asks for as its consumer's {@code inactive_threshold}. */
     private static final long READER_INACTIVE_NANOS = 10_000_000_000L;
 
+    private static final String RESUME_SCHEDULES = "penstock.resume_schedules";
+
     private StreamConfigs() {}
 
     public static String name(JsonNode stream) {
@@ -178,6 +180,13 @@ public final class StreamConfigs {
         return config;
     }
 
+    /** The same as the update of a copy that was compared, and so has no schedule that the origin has cancelled. */
+    public static ObjectNode takingOver(JsonNode origin, int replicas) {
+        ObjectNode config = atTarget(origin, replicas);
+        config.withObjectProperty("metadata").put(RESUME_SCHEDULES, "true");
+        return config;
+    }
+
     /** @param api the prefix under which the target reaches the origin's JetStream */
     public static ObjectNode mirror(JsonNode origin, int replicas, String api) {
         ObjectNode config = atTarget(origin, replicas).remove(ONLY_AFTER_PROMOTION);
@@ -210,7 +219,7 @@ public final class StreamConfigs {
     /** The target's configuration without a trace of the move, so that applications can declare the stream as before. */
     public static ObjectNode finished(JsonNode target) {
         ObjectNode config = copy(target);
-        withoutServerKeys(config).remove(Marks.ORIGIN);
+        withoutServerKeys(config).remove(List.of(Marks.ORIGIN, RESUME_SCHEDULES));
         return config;
     }
 

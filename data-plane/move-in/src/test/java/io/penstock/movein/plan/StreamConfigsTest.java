@@ -45,7 +45,7 @@ class StreamConfigsTest {
         JsonNode origin = stream("'num_replicas':1,'placement':{'cluster':'c'},'metadata':{'k':'v','_nats.ver':'2'}");
         JsonNode stopped = info(StreamConfigs.stopped(origin, Instant.EPOCH, 7));
 
-        assertThat(StreamConfigs.finished(info(StreamConfigs.atTarget(stopped, 3))))
+        assertThat(StreamConfigs.finished(info(StreamConfigs.takingOver(stopped, 3))))
                 .isEqualTo(stream("'num_replicas':3,'metadata':{'k':'v'}").get("config"));
     }
 

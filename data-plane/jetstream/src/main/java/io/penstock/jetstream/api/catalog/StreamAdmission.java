@@ -9,6 +9,7 @@ import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.Demotion;
+import io.penstock.jetstream.config.ExternalSchedules;
 import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.config.ManagedFields;
 import io.penstock.jetstream.config.MqttStreamConfigs;
@@ -164,7 +165,7 @@ public final class StreamAdmission {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     "a shared stream needs limits retention; revoke its shares first");
         }
-        return checked;
+        return ExternalSchedules.checkUpdate(before, checked, name -> configOf(call.account(), name));
     }
 
     /** The rules for updates do not apply, because they forbid a new mirror and another retention. */
@@ -200,8 +201,11 @@ public final class StreamAdmission {
                 account.host().options(),
                 limits(account, Math.max(1, config.numReplicas())),
                 pedantic,
-                name -> account.streamConfig(
-                        account.context().remote().formerNames().resolve(name)));
+                name -> configOf(account, name));
+    }
+
+    private static StreamConfig configOf(HostedAccount account, String name) {
+        return account.streamConfig(account.context().remote().formerNames().resolve(name));
     }
 
     private static JetStreamLimits limits(HostedAccount account, int replicas) {

@@ -20,6 +20,7 @@ import io.penstock.jetstream.state.source.ShownReplicas;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.ServerNotes;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.List;
@@ -47,6 +48,7 @@ public final class AccountPolicy {
                 config = flag.inherit(existing, config);
             }
             config = MetadataFlag.inherit(RestoredStream.RESTORED_FROM, existing, config);
+            config = MetadataFlag.inherit(ServerNotes.MIRRORED_EXTERNAL, existing, config);
             config = ShownReplicas.set(config, ShownReplicas.of(existing));
             return DeclaredReplicas.set(withArchive(existing, config), DeclaredReplicas.of(existing));
         }
