@@ -57,6 +57,7 @@ public final class NodeStorage {
 
     private final GroupHosts hosts;
     private final List<SoloStorage> solos = new ArrayList<>();
+    private final SpareRoom spare;
     private final ScheduledExecutorService watch;
 
     /** Has the groups take checkpoints; set once there are any. */
@@ -105,6 +106,7 @@ public final class NodeStorage {
         storeOptions = StoreOptions.DEFAULT.withIndexBytes(options.indexBytes()).withArchive(options.archive());
         room = new DiskRoom(
                 disk, directory, journal::writtenBytes, journal::uncheckpointedBytes, JOURNAL_LIMIT, this::hurry);
+        spare = new SpareRoom(disk, directory);
         hosts.accounts().plans().watchDisk(() -> room.free() - room.reserve());
         checkpoints = CheckpointPolicy.DEFAULT.deferring(room::deferrableBytes);
         List<GroupHost> loops = hosts.all();
@@ -202,6 +204,9 @@ public final class NodeStorage {
             gone.run();
         }
         room.look();
+        if (disk.problem() == null) {
+            spare.adjust(room.free(), room.reserve());
+        }
         if (storeOptions.archive() != null) {
             MemoryLedger memory = hosts.accounts().memory();
             storeOptions.archive().borrowFrom(memory.budget() - memory.used());

@@ -167,6 +167,8 @@ class FullFollowerTest {
         nodes.awaitWhole(0, "S", 3);
 
         fillUp(store(2).resolve("foreign"));
+        await("the node's spare room", () -> nodes.node(2).log().contains("spare-room was deleted"));
+        fillUp(store(2).resolve("more"));
         await("another leader", () -> List.of("n0", "n1").contains(nodes.leader(0, "S")));
         publish("S", 200);
         other.stream("AFTER", "\"num_replicas\":3");

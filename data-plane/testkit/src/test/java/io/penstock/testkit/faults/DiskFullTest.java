@@ -1,5 +1,7 @@
 package io.penstock.testkit.faults;
 
+import java.nio.file.FileStore;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
@@ -58,6 +60,29 @@ class DiskFullTest {
                         .as("there is room again")
                         .isPositive();
             }
+        } finally {
+            run("umount", disk.toString());
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "mounting a disk needs root")
+    void aPurgeFreesADiskThatAnotherProgramHasFilledToTheLastByte(@TempDir Path folder) throws Exception {
+        Path disk = Files.createDirectories(folder.resolve("disk"));
+        run("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "tmpfs", disk.toString());
+        String configuration = "jetstream { store_dir: \"" + disk.resolve("store") + "\", max_file: 1G }\n";
+        try (ServerProcess server = ServerProcess.start(Programs.broker(), folder.resolve("node"), configuration);
+                Connection connection = connect(server.url())) {
+            server.allowError("bytes are free on the disk").allowError("No space left on device");
+            fillUp(server.url(), new HashMap<>());
+            FileStore room = Files.getFileStore(disk);
+            Path filler = disk.resolve("filler");
+            run("sh", "-c", "! cat /dev/zero > \"$0\"", filler.toString());
+
+            connection.jetStreamManagement().purgeStream("FULL");
+
+            await().atMost(Duration.ofSeconds(45)).until(() -> room.getUsableSpace() > (DISK_MIB << 20) / 4);
+            await().atMost(Duration.ofSeconds(45)).ignoreExceptions().until(() -> publish(server.url(), 0) > 0);
         } finally {
             run("umount", disk.toString());
         }
