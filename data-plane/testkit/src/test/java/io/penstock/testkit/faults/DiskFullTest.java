@@ -1,8 +1,7 @@
 package io.penstock.testkit.faults;
 
-import java.nio.file.FileStore;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
@@ -16,6 +15,7 @@ import io.penstock.testkit.Programs;
 import io.penstock.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
