@@ -404,7 +404,8 @@ class StandbyModelTest {
             StreamLeader origin = nodes.stream("S");
             long sequence =
                     origin == null ? 1 : origin.machine().store().state().lastSequence() - random.nextInt(5);
-            Message answer = api("STREAM.MSG.DELETE.S", "{'seq':" + sequence + ",'no_erase':true}");
+            Message answer =
+                    api("STREAM.MSG.DELETE.S", "{'seq':" + sequence + ",'no_erase':" + (sequence % 2 == 0) + "}");
             if (answer != null && answer.payload().contains(json("'success':true"))) {
                 deleted.add(sequence);
             }

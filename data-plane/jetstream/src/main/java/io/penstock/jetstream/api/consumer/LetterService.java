@@ -13,6 +13,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.sourcing.MirrorSchedules;
 import io.penstock.jetstream.sourcing.RemovalFeeds;
 import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.DeleteRecord;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.Selection;
@@ -164,11 +165,12 @@ public final class LetterService {
         List<Long> sequences = request.selection().sequences();
         int[] open = {sequences.size()};
         for (long sequence : sequences) {
+            DeleteRecord record = new DeleteRecord(sequence, false);
             Immediate.propose(
                     stream,
                     RecordType.MESSAGE_DELETE,
-                    new ByteWriter(16).varint(sequence).bool(false).toBytes(),
-                    () -> ApplyResult.Status.found(stream.machine().remove(sequence, null, false)),
+                    record.write(new ByteWriter(16)).toBytes(),
+                    () -> record.apply(stream.machine()),
                     result -> {
                         if (!(result instanceof ApplyResult.Refused) && --open[0] == 0) {
                             reply.accept(LetterReply.ok(Headers.NONE));
