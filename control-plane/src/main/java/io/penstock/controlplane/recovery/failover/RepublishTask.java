@@ -101,14 +101,12 @@ public class RepublishTask implements DueHandler {
         private long refused;
         private String reason = "";
         private SideJobs jobs = new SideJobs();
-        private SideResends resends = new SideResends();
         private SideObjects.Versions versions = new SideObjects.Versions();
 
         void begin(String nextSide) {
             side = nextSide;
             nextSeq = 1;
             jobs = new SideJobs();
-            resends = new SideResends();
             versions = new SideObjects.Versions();
         }
 
@@ -228,11 +226,6 @@ public class RepublishTask implements DueHandler {
                     .message(account, side.name(), FailbackPlan.next(progress.nextSeq))
                     .map(RawMessage::of);
             if (next.isPresent()) {
-                while (progress.resends.readFor(next.get(), jetStream, live)) {
-                    if (!clock.instant().isBefore(end)) {
-                        return false;
-                    }
-                }
                 move(task.orgId(), next.get(), live, publisher, progress);
             } else if (!objects.purgeReplaced()) {
                 if (jetStream.stream(account, side.name()).messages() == 0) {
@@ -251,7 +244,7 @@ public class RepublishTask implements DueHandler {
             if (consumer.isPresent() && progress.jobs.redrive(jetStream, live, progress.side, consumer.get())) {
                 return;
             }
-            if (!progress.resends.includes(message) && !isInSource(org, message, live)) {
+            if (!isInSource(org, message, live)) {
                 publisher.accept(message);
             }
             ObjectNode removal = FailbackPlan.at(message.seq()).put("no_erase", true);

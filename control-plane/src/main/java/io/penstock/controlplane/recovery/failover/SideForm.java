@@ -42,7 +42,7 @@ final class SideForm {
     private static final String EXPECTED_STREAM = "Nats-Expected-Stream";
     private static final String SOURCE = "Nats-Stream-Source";
     private static final Pattern SOURCE_FORM = Pattern.compile("([^ ]+) ([0-9]{1,18})( .*)?", Pattern.DOTALL);
-    static final String MESSAGE_ID = "Nats-Msg-Id";
+    private static final String MESSAGE_ID = "Nats-Msg-Id";
 
     /** They were about the first publish. A second one would be refused with them, or would remove newer messages. */
     private static final Pattern OF_FIRST_PUBLISH = Pattern.compile(

@@ -111,33 +111,6 @@ class RealSideStreamsTest {
     }
 
     @Test
-    void aMessageThatItsPublisherSentAgainIsNotPublished() throws Exception {
-        ok("STREAM.CREATE.S", "name:'S',subjects:['s.>'],duplicate_window:100000000");
-        beginOutage("S");
-        keep("s.resent", "same", "Nats-Msg-Id", "1");
-        keep("s.once", "only here", "Nats-Msg-Id", "2");
-        promote("s.filler");
-        publish("s.resent", "same", "Nats-Msg-Id", "1");
-        publish("s.once", "another", "Nats-Msg-Id", "2");
-        publish("s.clock", "", "Nats-Msg-Id", "3");
-        Headers again = new Headers().put("Nats-Msg-Id", "3");
-        Await.until(RealClient.PATIENCE, () -> {
-            byte[] ack = client.connection()
-                    .requestWithTimeout("s.clock", again, null, RealClient.PATIENCE)
-                    .join()
-                    .getData();
-            return new String(ack, UTF_8).contains("duplicate") ? null : ack;
-        });
-
-        assertThat(republish().path("error").asText("")).isEmpty();
-        assertThat(api("STREAM.INFO.S", "subjects_filter:'s.resent'")
-                        .at("/state/subjects/s.resent")
-                        .asInt())
-                .isOne();
-        assertThat(last("S", "s.once")).isEqualTo("only here");
-    }
-
-    @Test
     void aValueThatWasWrittenAfterTheLiveOneStaysAside() throws Exception {
         ok("STREAM.CREATE.S", "name:'S',subjects:['s.>'],max_msgs_per_subject:1");
         beginOutage("S");

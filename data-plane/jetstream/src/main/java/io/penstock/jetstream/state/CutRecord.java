@@ -339,6 +339,7 @@ public final class CutRecord {
                         stream.messages().safeRules());
         long skipped = SkippedSequences.of(stream.config()).last();
         if (skipped > state.lastSequence()) {
+            stream.features().resends().makeRoom();
             stream.store().skip(skipped, state.lastTimestampNanos());
         }
         return obeyed;
@@ -429,7 +430,7 @@ public final class CutRecord {
             // A cut of the first record types has these kinds too, but replicas of that time ignored them.
             boolean known = switch (kind) {
                 case DELETIONS, RECEIVERS -> standby.kept().isPresent();
-                case FINISHED_JOBS, ERASURES -> stream.messages().safeRules();
+                case FINISHED_JOBS, ERASURES, RESENDS -> stream.messages().safeRules();
                 case UNCLAIMED -> standby.dormant(KNOWS_UNCLAIMED) != null;
                 default -> true;
             };

@@ -10,6 +10,7 @@ import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.feature.FinishedJobs;
 import io.penstock.jetstream.state.feature.MessageHolder;
 import io.penstock.jetstream.state.feature.OptionalState;
+import io.penstock.jetstream.state.feature.Resends;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.feature.UnclaimedMessages;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
@@ -42,6 +43,7 @@ public final class FeatureState {
     private final Outbox outbox = new Outbox();
     private final FinishedJobs finishedJobs = new FinishedJobs();
     private final Erasures erasures = new Erasures();
+    private final Resends resends = new Resends();
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
 
@@ -60,6 +62,7 @@ public final class FeatureState {
         return switch (kind) {
             case ERASURES -> erasures.exists();
             case FINISHED_JOBS -> finishedJobs.exists();
+            case RESENDS -> resends.exists();
             case OUTBOX -> outbox.exists();
             case RECENT_PUBLISHES -> !recent.isEmpty();
             case IMPORT_PARTS -> parts.length() > 0;
@@ -81,6 +84,7 @@ public final class FeatureState {
         return switch (kind) {
             case ERASURES -> erasures;
             case FINISHED_JOBS -> finishedJobs;
+            case RESENDS -> resends;
             case OUTBOX -> outbox;
             case RECENT_PUBLISHES -> recent;
             case IMPORT_PARTS -> parts;
@@ -101,6 +105,7 @@ public final class FeatureState {
     /** Empties one of the kinds that a standby keeps dormant. */
     void clear(StateKind kind) {
         switch (kind) {
+            case RESENDS -> resends.clear();
             case UNCLAIMED -> unclaimed.clear();
             case RECEIVERS -> receivers.clear();
             case DELETIONS -> deletions.clear();
@@ -178,6 +183,10 @@ public final class FeatureState {
         if (unclaimed.exists() && store.state().firstSequence() > unclaimed.lastSequence()) {
             unclaimed.clear();
         }
+    }
+
+    Resends resends() {
+        return resends;
     }
 
     public Epochs epochs() {

@@ -1,18 +1,22 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.feature.Resends;
 import io.penstock.jetstream.state.header.AddedHeaders;
 import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.olddata.LegacyHeaders;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.jetstream.state.source.SkippedSequences;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.text.FirstStored;
 import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,6 +34,11 @@ final class MessageIntake {
 
     /** Whether the stream copied or made the message itself. */
     private boolean derived;
+
+    /** Whether {@link #examined} is the configuration of a stream whose promotion was unplanned. */
+    private boolean expectsResends;
+
+    private StreamConfig examined;
 
     MessageIntake(StreamMessages stream, DedupeWindow dedupe, Retention retention) {
         this.stream = stream;
@@ -99,6 +108,12 @@ final class MessageIntake {
             return;
         }
         message.of(bytes, headersOffset, headersLength, payloadOffset, payloadLength);
+        if (wasSentAgain(subject)) {
+            result.sequence = sequence - 1;
+            result.duplicate = true;
+            message.release();
+            return;
+        }
         if (fitted != null) {
             message.of(fitted, message.copyPayload());
             headers.findRequestInfo(message.array, 0, fitted.length);
@@ -178,6 +193,34 @@ final class MessageIntake {
         return result.duplicate;
     }
 
+    /** Whether the message comes from a side stream, and its publisher has sent it again after the promotion. */
+    private boolean wasSentAgain(String subject) {
+        Resends resends = stream.features().resends();
+        return headers.messageId != null
+                && resends.exists()
+                && isFromSideStream()
+                && resends.contains(Resends.fingerprint(headers.messageId, subject, message));
+    }
+
+    private boolean isFromSideStream() {
+        int end = message.headersOffset + message.headersLength;
+        return Headers.value(message.array, message.headersOffset, end, FirstStored.HEADER) != null;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Comparing the fields would take longer than the search that it saves.
+    private void notePossibleResend(String subject) {
+        if (examined != stream.config()) {
+            examined = stream.config();
+            expectsResends =
+                    examined.mirror() == null && !SkippedSequences.of(examined).isEmpty();
+        }
+        Resends resends = stream.features().resends();
+        if (expectsResends && !derived && stream.safeRules() && !resends.isFull() && !isFromSideStream()) {
+            resends.add(Resends.fingerprint(headers.messageId, subject, message));
+            stream.touched();
+        }
+    }
+
     private void storeWithinLimits(long sequence, long time, String subject, PublishResult result) {
         ApiError refused = rewrite(counters, subject, result);
         if (refused == null) {
@@ -217,6 +260,9 @@ final class MessageIntake {
     private void storeWanted(long sequence, long now, String subject, PublishResult result) {
         if (headers.requestInfoStart >= 0) {
             dropRequestInfo();
+        }
+        if (headers.messageId != null) {
+            notePossibleResend(subject);
         }
         store(sequence, now, subject, result);
         message.release();

@@ -25,6 +25,8 @@ import java.util.stream.LongStream;
 public final class TestingPicture {
     /** Every other kind is compared, whatever it declares. */
     private static final Set<StateKind> OF_THE_PLACE = EnumSet.of(
+            // Only a promotion begins these, so the origin of a first one has none.
+            StateKind.RESENDS,
             StateKind.OUTBOX,
             StateKind.EPOCHS,
             StateKind.STANDBY,

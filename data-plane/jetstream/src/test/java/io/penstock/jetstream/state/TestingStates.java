@@ -10,8 +10,10 @@ import io.penstock.jetstream.state.cut.CutHead;
 import io.penstock.jetstream.state.cut.Epochs;
 import io.penstock.jetstream.state.cut.OriginTerm;
 import io.penstock.jetstream.state.cut.StandbyState;
+import io.penstock.jetstream.state.feature.Resends;
 import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.feature.UnclaimedMessages;
+import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOwner;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
@@ -68,6 +70,12 @@ public final class TestingStates {
             case FINISHED_JOBS ->
                 stream -> {
                     stream.features().finishedJobs().add(1);
+                    stream.messages().touched();
+                };
+            case RESENDS ->
+                stream -> {
+                    MessageBytes payload = new MessageBytes().of(new byte[0], new byte[] {1, -1});
+                    stream.features().resends().add(Resends.fingerprint("id", "s.a", payload));
                     stream.messages().touched();
                 };
             case OUTBOX ->

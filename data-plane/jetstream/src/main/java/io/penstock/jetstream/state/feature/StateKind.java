@@ -10,6 +10,9 @@ import java.util.List;
  * <p>A checkpoint keeps every kind, and so does a repair, which copies one. Each kind lists the transfers that drop it.
  */
 public enum StateKind {
+    /** They follow a stream back to its home, where the side stream is published. */
+    RESENDS(17, Transfer.MEMORY_RESTART, Transfer.BACKUP),
+
     /** A stream that was restored or has lost its messages may use their sequences again. */
     ERASURES(16, Transfer.MEMORY_RESTART, Transfer.BACKUP),
 
