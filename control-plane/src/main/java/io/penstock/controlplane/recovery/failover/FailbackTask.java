@@ -261,6 +261,10 @@ public class FailbackTask implements DueHandler {
             requireUnchanged(old, plan);
             requireReplaced(old, live);
             Uncopied uncopied = search.find(account, old, live);
+            if (!uncopied.erased().isEmpty()) {
+                erase(account, old, live, uncopied.erased());
+                return false;
+            }
             if (uncopied.inPlace() && standbys.demote(account, old.name())) {
                 return true;
             }
@@ -280,6 +284,21 @@ public class FailbackTask implements DueHandler {
         }
         standbys.create(account, plan.home(), live);
         return true;
+    }
+
+    /** The superseded stream has the only record of these erasures, and its new copy would have the messages again. */
+    private void erase(String account, StreamInfo old, StreamInfo live, List<Long> sequences) {
+        if (live.config().path("deny_delete").asBoolean()
+                || live.config().path("sealed").asBoolean()) {
+            throw conflict("Message " + sequences.getFirst() + " was erased in " + old.name() + ", but " + live.name()
+                    + " still has it and refuses deletions. To keep the erased messages, delete " + old.name()
+                    + " and return the account.");
+        }
+        BooleanSupplier hasTime = slice();
+        for (int i = 0; i < sequences.size() && (i == 0 || hasTime.getAsBoolean()); i++) {
+            ObjectNode erasure = FailbackPlan.at(sequences.get(i));
+            var _ = JetStream.ifThere(() -> jetStream.call(account, "STREAM.MSG.DELETE." + live.name(), erasure));
+        }
     }
 
     private boolean isKept(DueTasks.Task task, FailbackPlan plan, FailbackProgress progress) {

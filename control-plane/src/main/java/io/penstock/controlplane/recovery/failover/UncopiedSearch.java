@@ -28,7 +28,8 @@ class UncopiedSearch {
                 messages,
                 found.path("total").asLong(),
                 found.path("in_place").asBoolean(),
-                found.path("identity").asText());
+                found.path("identity").asText(),
+                found.path("erased").valueStream().map(JsonNode::asLong).toList());
     }
 
     /** The page of uncopied jobs that begins at an offset; empty behind the last one. */

@@ -164,6 +164,29 @@ class FailbackTest extends TenantWithBroker {
     }
 
     @Test
+    void theLiveStreamGetsTheUncopiedErasuresBeforeTheOldOneIsDeleted() {
+        answers.on("STREAM.UNCOPIED.S", _ -> info("M").messages() == 2 ? "erased:[2]" : "erased:[]");
+        begin();
+        assertStep("succeeded queued queued queued");
+
+        assertStep("succeeded running queued queued");
+        assertThat(answers.bodies("STREAM.MSG.DELETE.M")).containsExactly(json("seq:2"));
+        assertThat(answers.requests("STREAM.DELETE.S")).isEmpty();
+        assertStep("succeeded succeeded queued queued");
+    }
+
+    @Test
+    void anErasureThatTheLiveStreamRefusesEndsTheFailback() {
+        answers.on("STREAM.UNCOPIED.S", "erased:[2]");
+        configure("M", "deny_delete:true");
+        begin();
+        assertStep("succeeded queued queued queued");
+
+        assertThat(assertStep("succeeded failed queued queued")).contains("Message 2 was erased in S");
+        assertThat(answers.requests("STREAM.DELETE.S")).isEmpty();
+    }
+
+    @Test
     void aFailbackThatIsEndedBeforeItsTurnPromotesNothing() {
         replaceS();
         broker.report(account, "S", CURRENT);

@@ -121,7 +121,7 @@ class RepublishTest extends TenantWithBroker {
         finishTheFailback();
         configure("S", "allow_msg_schedules:true");
         StreamInfo old = new StreamInfo(json("config:{name:'OLD'},cluster:{name:'east'}"));
-        JsonNode side = SideForm.config(SIDE, old, info("S"), new Uncopied(8, 6, 2, 0, false, ""));
+        JsonNode side = SideForm.config(SIDE, old, info("S"), new Uncopied(8, 6, 2, 0, false, "", List.of()));
         broker.config(account, SIDE).set("metadata", side.get("metadata"));
         begin();
         assertHas(run(), "state:'succeeded'");

@@ -35,7 +35,7 @@ public final class FailoverService {
                     Urgency.PROMOTION,
                     error -> reply.accept(LetterReply.ok(mirror.status(error).encode())));
         } else if (kind == FailoverRequests.PAST) {
-            reply.accept(SuccessorPast.answer(stream));
+            reply.accept(SuccessorPast.answer(stream, in));
         } else if (MetadataFlag.SUSPENDED.isSet(stream.machine().config())) {
             // The control plane pauses the consumers of a deleted stream, and the copies must not inherit that.
             reply.accept(LetterReply.refused("stream " + stream.name() + " is deleted or suspended"));

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingFailover;
 import io.penstock.jetstream.TestingRegions.Disks;
+import io.penstock.jetstream.failover.wire.SuccessorPast;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -79,6 +80,54 @@ class UncopiedTest extends TestingFailover {
 
         assertThat(messages(uncopied(""))).containsExactly(3L, 1L);
         assertThat(uncopied("").get("copied_seq").asLong()).isEqualTo(1);
+    }
+
+    @Test
+    void listsTheErasedMessagesThatTheSuccessorStillHasAndNoOtherRemoval() {
+        mirrored("S", "");
+        publish(west, 1, 5);
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':1}");
+        settle();
+        failOver();
+        publish(west, 6, 6);
+        List.of("{'seq':4}", "{'seq':2}", "{'seq':3,'no_erase':true}", "{'seq':6}")
+                .forEach(request -> west.ok("STREAM.MSG.DELETE.S", request));
+        regions.heal();
+
+        assertThat(uncopied("").get("erased")).hasToString("[2,4]");
+        east.ok("STREAM.MSG.DELETE.M", "{'seq':2}");
+        assertThat(uncopied("").get("erased")).hasToString("[4]");
+    }
+
+    @Test
+    void manyErasuresComeInPages() {
+        mirrored("S", "");
+        int count = SuccessorPast.MAX_UNERASED + 1;
+        publish(west, 1, count);
+        settle();
+        failOver();
+        IntStream.range(0, count).forEach(i -> west.ok("STREAM.MSG.DELETE.S", "{'seq':" + (count - i) + "}"));
+        regions.heal();
+
+        assertThat(uncopied("").get("erased")).hasSize(SuccessorPast.MAX_UNERASED);
+        east.ok("STREAM.PURGE.M", "{'seq':" + count + "}");
+        assertThat(uncopied("").get("erased")).hasToString("[" + count + "]");
+    }
+
+    @Test
+    void theErasuresOfAnotherStreamOfTheNameAreNotListed() {
+        mirrored("S", "");
+        publish(west, 1, 2);
+        settle();
+        regions.cut(westRegion);
+        west.ok("STREAM.DELETE.S", "");
+        west.stream("S", "'subjects':['s.>']");
+        publish(west, 1, 2);
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':1}");
+        east.ok("STREAM.PROMOTE.M", "");
+        regions.heal();
+
+        assertThat(uncopied("").get("erased")).isEmpty();
     }
 
     @Test

@@ -59,17 +59,20 @@ public final class UncopiedRequests {
             return;
         }
         LetterCalls letters = new LetterCalls(stream.account());
-        letters.ask(successor.name(), FailoverRequests.past(), reply -> {
-            letters.close();
-            try {
-                if (Calls.stillLed(call, TYPE, stream)) {
-                    var _ = successorOf(stream);
-                    answer(call, stream, page, reply);
-                }
-            } catch (RuntimeException e) {
-                Responder.failed(call, TYPE, e);
-            }
-        });
+        letters.ask(
+                successor.name(),
+                FailoverRequests.past(stream.machine().features().erasures()),
+                reply -> {
+                    letters.close();
+                    try {
+                        if (Calls.stillLed(call, TYPE, stream)) {
+                            var _ = successorOf(stream);
+                            answer(call, stream, page, reply);
+                        }
+                    } catch (RuntimeException e) {
+                        Responder.failed(call, TYPE, e);
+                    }
+                });
     }
 
     /** Refuses a stream that is not superseded. Returns null when its successor is gone. */
@@ -106,6 +109,7 @@ public final class UncopiedRequests {
                 .put("copied_seq", uncopied.copiedSequence())
                 .put("first_seq", first)
                 .put("messages", first == 0 ? 0 : store.pending(SubjectFilter.ALL, first, last, false));
+        uncopied.erasures().forEach(fields.putArray("erased")::add);
         if (refusal != null) {
             fields.put("reason", refusal.description());
         }

@@ -73,6 +73,16 @@ public final class Uncopied {
         return uncopied - 1;
     }
 
+    /** The first messages that were erased here and that the successor still has. Behind the copied ones it has others. */
+    public List<Long> erasures() {
+        long copied = copiedSequence();
+        return past == null
+                ? List.of()
+                : past.unerased().stream()
+                        .filter(sequence -> sequence <= copied)
+                        .toList();
+    }
+
     public List<RedrivenJobs.OfConsumer> jobs() {
         return jobs;
     }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.failover.wire;
 
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
+import io.penstock.jetstream.state.cut.Erasures;
 import io.penstock.protocol.binary.ByteWriter;
 
 /** Writes the requests to an origin or a standby. They travel as {@link LetterRequest}s, and {@code FailoverService} answers them. */
@@ -35,9 +36,11 @@ public final class FailoverRequests {
         return request(begin(FINAL_CUT));
     }
 
-    /** Asks a promoted standby for its {@link SuccessorPast}. */
-    public static LetterRequest past() {
-        return request(begin(PAST));
+    /** Asks a promoted standby for its {@link SuccessorPast}, and which of the asking stream's erased messages it has. */
+    public static LetterRequest past(Erasures erasures) {
+        ByteWriter body = begin(PAST);
+        erasures.forEach(body::varint);
+        return request(body);
     }
 
     /** Asks for an {@link OriginState}. */

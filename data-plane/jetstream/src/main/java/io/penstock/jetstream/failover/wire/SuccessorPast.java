@@ -10,6 +10,9 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
 
 /**
  * What a promoted standby went on from.
@@ -17,10 +20,13 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * @param predecessor the identity of the stream whose cut it had in full; empty if there is none, or it has lost messages
  * @param cut that cut
  * @param messages how many it holds now up to the cut's last sequence
+ * @param unerased the lowest sequences that the asking stream has erased and the successor holds, in order
  */
-public record SuccessorPast(String predecessor, CutHead cut, long messages, StreamConfig config) {
-    /** Called on the stream's loop. */
-    public static LetterReply answer(StreamLeader stream) {
+public record SuccessorPast(String predecessor, CutHead cut, long messages, StreamConfig config, List<Long> unerased) {
+    public static final int MAX_UNERASED = 100;
+
+    /** Called on the stream's loop, with the sequences that the asking stream has erased. */
+    public static LetterReply answer(StreamLeader stream, ByteReader erased) {
         StreamMachine machine = stream.machine();
         if (machine.config().mirror() != null) {
             return LetterReply.refused("stream " + stream.name() + " is still a mirror");
@@ -34,6 +40,18 @@ public record SuccessorPast(String predecessor, CutHead cut, long messages, Stre
                 // 0.6.0 reads whether this cluster can demote streams.
                 .bool(true)
                 .block(JetStreamJson.write(machine.config()));
+        TreeSet<Long> unerased = new TreeSet<>();
+        while (erased.hasMore()) {
+            long sequence = erased.varint();
+            boolean lower = unerased.size() < MAX_UNERASED || sequence < unerased.last();
+            if (lower && sequence <= last && machine.store().storedSize(sequence) > 0) {
+                unerased.add(sequence);
+            }
+            if (unerased.size() > MAX_UNERASED) {
+                unerased.removeLast();
+            }
+        }
+        unerased.forEach(out::varint);
         return LetterReply.ok(out.toBytes());
     }
 
@@ -43,6 +61,11 @@ public record SuccessorPast(String predecessor, CutHead cut, long messages, Stre
         CutHead cut = CutHead.read(in);
         long messages = in.varint();
         in.skip(1);
-        return new SuccessorPast(predecessor, cut, messages, JetStreamJson.readOwn(in.block(), StreamConfig.class));
+        StreamConfig config = JetStreamJson.readOwn(in.block(), StreamConfig.class);
+        List<Long> unerased = new ArrayList<>();
+        while (in.hasMore()) {
+            unerased.add(in.varint());
+        }
+        return new SuccessorPast(predecessor, cut, messages, config, unerased);
     }
 }

@@ -5,6 +5,7 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The sequences that a stream has erased, until all of its mirrors and standbys have erased them too. Erasures are counted
@@ -65,9 +66,13 @@ public final class Erasures implements OptionalState {
 
     /** Adds the erasures that are not forgotten to a log. */
     public void replay(RemovalLog log) {
+        forEach(sequence -> log.add(Removal.Cause.ERASED, sequence, sequence, SubjectFilter.ALL));
+    }
+
+    /** Visits the sequences that are not forgotten, in the order of their erasure. */
+    public void forEach(LongConsumer sequences) {
         for (ByteReader in = reader(); in.hasMore(); ) {
-            long sequence = in.varint();
-            log.add(Removal.Cause.ERASED, sequence, sequence, SubjectFilter.ALL);
+            sequences.accept(in.varint());
         }
     }
 
