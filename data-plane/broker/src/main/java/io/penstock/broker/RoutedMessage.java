@@ -2,7 +2,10 @@ package io.penstock.broker;
 
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.LinkProbe;
+import io.penstock.broker.internal.WorkerLink;
 import io.penstock.broker.tracing.MessageTrace;
+import java.util.Arrays;
 
 /** A message while it is being routed. Valid only during the call that hands it over. */
 public interface RoutedMessage extends InboundMessage {
@@ -59,5 +62,14 @@ public interface RoutedMessage extends InboundMessage {
     default boolean forward(String subject) {
         forward(account(), subject, reply());
         return true;
+    }
+
+    /** Whether a server sent it as the probe of a {@link WorkerLink}. */
+    default boolean isProbe() {
+        return headersLength() == WorkerLink.PROBE.length()
+                && payloadLength() == 0
+                && connection() == null
+                && Arrays.equals(headers(), WorkerLink.probe())
+                && LinkProbe.parse(reply()) != null;
     }
 }

@@ -252,6 +252,11 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
+    public boolean answersProbes(String subject) {
+        return hasSubscription(subject);
+    }
+
+    @Override
     public InternalSubscription watchInterest(String subject, InterestWatcher watcher) {
         return account.graph().watch(subject, watcher);
     }

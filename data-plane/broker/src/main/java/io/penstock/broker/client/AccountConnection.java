@@ -6,13 +6,23 @@ import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
 import io.penstock.broker.account.BoundConnection;
+import io.penstock.broker.internal.LinkProbe;
+import io.penstock.broker.internal.WorkerLink;
+import io.penstock.broker.routing.LinkEnd;
+import io.penstock.broker.routing.RoutingAccount;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.SocketConnection;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /** A socket whose peer logs in to one account: a client or a leaf node. */
-public abstract class AccountConnection extends SocketConnection implements BoundConnection {
+public abstract class AccountConnection extends SocketConnection implements BoundConnection, LinkEnd {
+    private final long randomLinkId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
+    /** Null until it pulls or is probed. */
+    private OutputPace pace;
+
     private volatile ConnectionInfo info;
     private Consumer<ClosedReason> farewell = reason -> {};
 
@@ -57,6 +67,28 @@ public abstract class AccountConnection extends SocketConnection implements Boun
     /** Sets what writes the transport's own last frame; on the loop. */
     public final void setFarewell(Consumer<ClosedReason> writer) {
         farewell = writer;
+    }
+
+    @Override
+    public long linkId() {
+        return randomLinkId;
+    }
+
+    @Override
+    public final byte[] withLink(byte[] headers) {
+        return pace().withLink(headers);
+    }
+
+    @Override
+    public final void probed(RoutingAccount account, LinkProbe probe, boolean mayStop) {
+        lane.loop.execute(() -> pace().probed(account, probe, mayStop));
+    }
+
+    private OutputPace pace() {
+        if (pace == null) {
+            pace = new OutputPace(this, WorkerLink.of(linkId(), backpressure.maxPending()));
+        }
+        return pace;
     }
 
     @Override

@@ -112,11 +112,6 @@ public final class ClientConnection extends UserConnection {
         }
     }
 
-    @Override
-    public void probed(RoutingAccount account, String answer) {
-        lane.loop.execute(() -> pulls.pace().probed(account, answer));
-    }
-
     private void whileHolding() {
         if (isClosing()) {
             return;

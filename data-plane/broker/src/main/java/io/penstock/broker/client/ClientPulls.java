@@ -62,9 +62,6 @@ final class ClientPulls implements InboxPulls.Streams {
 
     private final OrderedRestarts restarts;
 
-    /** Null until the client pulls. */
-    private PullPace pace;
-
     /** Null while no check is due. */
     private ScheduledFuture<?> timer;
 
@@ -100,27 +97,9 @@ final class ClientPulls implements InboxPulls.Streams {
         if (length > 0 && length <= MAX_NAME_BYTES && subject.startsWith(PULL)) {
             consumers.add(message.route().substring(PULL.length));
             follow(message, read(message));
-            markLink(message);
         } else if (!inboxes.isEmpty() && AuthorityRules.isAck(subject) && AuthorityRules.isPull(message)) {
             follow(message, null);
         }
-    }
-
-    private void markLink(Envelope pull) {
-        if (connection.publisher.account().jetStream() == null) {
-            return;
-        }
-        SubscriptionEntry inbox = graph().plainMatch(connection, connection.subscriptions.withoutAlias(pull.reply()));
-        if (inbox != null) {
-            pace().mark(pull, inbox);
-        }
-    }
-
-    PullPace pace() {
-        if (pace == null) {
-            pace = new PullPace(connection);
-        }
-        return pace;
     }
 
     /** Null if the request cannot be followed. */
@@ -280,7 +259,6 @@ final class ClientPulls implements InboxPulls.Streams {
             message.setReply(pull.reply());
             message.content().set(pull.ticket().withReceived(pull.kind().headers()), pull.body());
             message.setPull(pull.ticket());
-            markLink(message);
             if (!publisher.mayRepeat(message, withDomain(pull.subject()))) {
                 pull.ticket().forget();
                 connection.refuse(ErrorText.publishDenied(pull.subject()));

@@ -144,6 +144,11 @@ public interface InternalClient {
         return hasInterest(subject);
     }
 
+    /** Whether a push consumer's {@link WorkerLink#PROBE} on this subject gets an answer. */
+    default boolean answersProbes(String subject) {
+        return false;
+    }
+
     /**
      * Watches a literal subject: the watcher is told, on an arbitrary thread, each time interest appears or vanishes,
      * and once at the start.

@@ -3,22 +3,29 @@ package io.penstock.broker.internal;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 /**
- * The connection that a pull request came on, which its node names in a header. A consumer's leader sends a {@link #PROBE} behind
- * its deliveries, and the node answers once the connection's output is short again. The client sees neither.
+ * The client's connection or the leaf link that a consumer's deliveries go to. A consumer's leader sends a {@link #PROBE} behind
+ * its deliveries, and that connection's node answers once its output is short again. The peer sees neither. A pull request names
+ * its link in a header.
  *
- * @param id random, and the same for all requests of the connection
+ * @param id the same for all requests of the connection, or {@link #SUBSCRIBERS}
  * @param window the bytes that a leader may send beyond its last answered probe
  */
 public record WorkerLink(long id, int window) {
     public static final String HEADER = "Penstock-Link";
 
-    /** The headers of a probe. Its reply subject begins with {@link #ANSWER_PREFIX}. */
+    /** The id that stands for whoever subscribes to just the deliver subject of a push consumer. */
+    public static final long SUBSCRIBERS = 0;
+
+    /** A push consumer begins with a small window, because many may deliver to one connection. */
+    public static final WorkerLink PUSH = new WorkerLink(SUBSCRIBERS, 256 << 10);
+
+    /** The headers of a probe. Its reply subject is {@code $JS.FC.<stream>.<consumer>.link-<id>-<mark>}. */
     public static final String PROBE = "NATS/1.0 100 Link Probe\r\n\r\n";
 
     public static final String ANSWER_PREFIX = "$JS.FC.";
 
     /** Fills a link of 1 Gbit/s with a round trip of 25 ms. */
-    private static final int MAX_WINDOW = 4 << 20;
+    static final int MAX_WINDOW = 4 << 20;
 
     private static final int MIN_WINDOW = 16 << 10;
 
@@ -39,6 +46,11 @@ public record WorkerLink(long id, int window) {
         } catch (NumberFormatException _) {
             return null;
         }
+    }
+
+    /** The part of the window that each of so many consumers gets. */
+    public WorkerLink dividedBy(int consumers) {
+        return new WorkerLink(id, Math.max(MIN_WINDOW, window / consumers));
     }
 
     public String text() {

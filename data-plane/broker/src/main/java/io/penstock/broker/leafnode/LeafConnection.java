@@ -36,6 +36,7 @@ import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.Slice;
 import io.penstock.broker.transport.Transfer;
+import io.penstock.protocol.binary.Fnv;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.List;
@@ -207,6 +208,12 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     @Override
     public String peerCluster() {
         return peerCluster;
+    }
+
+    /** Deliveries may take any link to the cluster that a pull came from. */
+    @Override
+    public long linkId() {
+        return Fnv.hash(peerCluster) | 1;
     }
 
     @Override

@@ -76,7 +76,6 @@ public final class AuthorityRules {
     /** Names the {@link Recipient} in the pull request of a user who may not publish to its reply subject, and any owner. */
     static void markPull(Envelope message) {
         OwnerHeader.addTo(message);
-        LinkProbes.confine(message);
         Connection sender = message.replySlice().isEmpty() ? null : message.connection();
         if (sender != null
                 && message.account().isManaged()

@@ -1,13 +1,12 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.Connection;
 import io.penstock.broker.internal.HoldMark;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Slice;
 import io.penstock.broker.transport.SocketConnection;
 
 /** A client connection as the router uses it. */
-public interface ClientEndpoint extends Connection {
+public interface ClientEndpoint extends LinkEnd {
 
     /** Whether this lane is the connection's own event loop. */
     boolean livesOn(Lane lane);
@@ -32,9 +31,6 @@ public interface ClientEndpoint extends Connection {
 
     /** Holds the message that is delivered next, if this kind of client can acknowledge it. */
     default void hold(Lane from, RoutingAccount account, String sid, HoldMark mark) {}
-
-    /** A consumer's leader wants an answer on this subject once the client's output is short. From any thread. */
-    default void probed(RoutingAccount account, String answer) {}
 
     /** A subscription of this client has left its graph; from any thread. */
     void forget(SubscriptionEntry subscription);

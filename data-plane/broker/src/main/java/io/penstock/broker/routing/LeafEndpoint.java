@@ -1,11 +1,10 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.Connection;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Slice;
 
 /** A link to a leaf node or to a hub as the router uses it. Its answers do not change once it has subscriptions. */
-public interface LeafEndpoint extends Connection {
+public interface LeafEndpoint extends LinkEnd {
     /** The cluster at the other end as one token of ASCII. Nothing that came from it goes back to it. */
     String peerCluster();
 

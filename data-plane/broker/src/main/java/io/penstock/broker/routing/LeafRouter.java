@@ -9,9 +9,11 @@ final class LeafRouter {
     static final int NOBODY = Integer.MIN_VALUE;
 
     private final Lane lane;
+    private final LinkProbes probes;
 
-    LeafRouter(Lane lane) {
+    LeafRouter(Lane lane, LinkProbes probes) {
         this.lane = lane;
+        this.probes = probes;
     }
 
     /**
@@ -61,6 +63,11 @@ final class LeafRouter {
                 message.choices().add(~i, QueueRelay.linkMark(message, returned));
             }
             if (chosen ? link.admits(message) : link.plain() && !relayed && takes(link, message)) {
+                if (LinkProbes.isProbe(message)) {
+                    probes.take(message, link.endpoint(), chosen);
+                    reached++;
+                    continue;
+                }
                 Slice subject = link.subject() == null ? message.subjectSlice() : link.subject();
                 reached += TraceSteps.toLeaf(lane, message, link.endpoint(), subject, ~i) ? 1 : 0;
             }

@@ -39,6 +39,7 @@ public final class Router {
     private final LeaderRouter leaders;
     private final ImportRouter imports;
     final LeafRouter leaves;
+    private final LinkProbes probes;
     private final Envelope[] envelopes = new Envelope[MAX_DEPTH];
     private int depth;
     private int importsPassed;
@@ -52,7 +53,8 @@ public final class Router {
         this.lane = lane;
         this.serverName = serverName;
         this.relay = new QueueRelay(lane, serverName);
-        this.leaves = new LeafRouter(lane);
+        this.probes = new LinkProbes(this);
+        this.leaves = new LeafRouter(lane, probes);
     }
 
     public LeaderRouter leaders() {
@@ -75,6 +77,11 @@ public final class Router {
             envelopes[depth] = new Envelope(this);
         }
         return envelopes[depth++];
+    }
+
+    /** The message that caused the one that is being routed, or that one itself. */
+    Envelope first() {
+        return envelopes[0];
     }
 
     /** Takes back the envelope of the last {@link #begin}. */
@@ -144,6 +151,7 @@ public final class Router {
         }
         message.takeHoldMark();
         AuthorityRules.markPull(message);
+        probes.mark(message);
         DeliveryPlan plan = message.account().graph().plan(lane, message);
         int imported = imports.route(message, plan, republished);
         if (republished ? leaders.takesRepublished(message, plan) : leaders.takes(message, plan)) {
@@ -368,7 +376,7 @@ public final class Router {
     private int deliverToClient(Envelope message, DeliveryPlan.Hop hop, SubscriptionTarget.Client target) {
         ClientEndpoint receiver = target.client();
         SubscriptionEntry sub = hop.sub();
-        if (LinkProbes.take(message, sub, receiver)) {
+        if (probes.take(message, sub, receiver)) {
             return 1;
         }
         if (!receiver.echoes() && receiver == message.connection() && !message.isForwarded()) {
@@ -459,6 +467,9 @@ public final class Router {
     }
 
     private int deliverToHandler(Envelope message, DeliveryPlan.Hop hop, SubscriptionTarget.Handler target) {
+        if (probes.take(message, hop.sub())) {
+            return 1;
+        }
         if ((target.scope() == SubscriptionTarget.Scope.NODE && message.isRemote())
                 || !AuthorityRules.mayHandle(message, hop.sub(), target.function())
                 || (hop.sub().isShadow() && target.function().isStream() && !mayImport(message, hop))

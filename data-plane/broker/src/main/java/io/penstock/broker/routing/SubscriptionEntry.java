@@ -54,9 +54,6 @@ public final class SubscriptionEntry implements Subscription {
     /** Null unless its client has named it as the reply subject of a pull request. */
     private volatile InboxPulls pulls;
 
-    /** Whether a pull request with its client's link has named it as the reply subject. */
-    private volatile boolean paced;
-
     /** Whether it is out of the graph. */
     @SuppressWarnings("UnusedVariable") // through REMOVED
     private volatile boolean removed;
@@ -144,14 +141,6 @@ public final class SubscriptionEntry implements Subscription {
 
     public void setPulls(InboxPulls followed) {
         pulls = followed;
-    }
-
-    boolean isPaced() {
-        return paced;
-    }
-
-    public void pace() {
-        paced = true;
     }
 
     /** Whether it is a function of the server with this scope. */

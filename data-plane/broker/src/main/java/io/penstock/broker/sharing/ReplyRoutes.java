@@ -184,6 +184,10 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
     public int deliver(RoutedMessage message) {
         String token = message.route().substring(prefix.length());
         Route route = open.get(token);
+        if (route != null && message.isProbe()) {
+            // A probe is no answer, so it neither uses up the route nor ends a measurement.
+            return message.relay(route.requester, route.reply, Authority.REPLY);
+        }
         if (route == null || (route.single && remove(token) == null)) {
             return 0;
         }

@@ -72,6 +72,10 @@ public final class Backpressure {
         softFrom = Math.min(SOFT_PENDING, maxPending / 4);
     }
 
+    public long maxPending() {
+        return maxPending;
+    }
+
     boolean isOverflowing() {
         return backlog.pending() > maxPending;
     }

@@ -73,6 +73,10 @@ public final class Accounts {
         return olderRegions.contains(region);
     }
 
+    public boolean hasOlderRegion() {
+        return !olderRegions.isEmpty();
+    }
+
     public CatalogView catalog() {
         return catalog;
     }

@@ -371,7 +371,7 @@ public final class ConsumerLeader {
         if (context.moving().getAsBoolean() && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
             return;
         }
-        if (delivery.answerFlowControl(subject) && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
+        if (delivery.answerFlowControl(subject, headers) && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
             lastUsed = context.loop().steady();
             String receiver = Headers.value(headers, Source.RECEIVER_HEADER);
             // The reader of a share answers on another subject, and must not hold up this account's standbys.

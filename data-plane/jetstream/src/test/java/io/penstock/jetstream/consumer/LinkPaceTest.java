@@ -3,6 +3,7 @@ package io.penstock.jetstream.consumer;
 import static io.penstock.jetstream.TestingWorker.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.internal.LinkAnswer;
 import io.penstock.broker.internal.WorkerLink;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Inbox;
@@ -42,7 +43,12 @@ class LinkPaceTest {
 
     private void answerLastProbe(Inbox inbox) {
         assertThat(inbox.messages.getLast().headers()).isEqualTo(WorkerLink.PROBE);
-        node.answer(inbox.messages.getLast(), null, "");
+        answer(inbox.messages.getLast(), new LinkAnswer.Room(new WorkerLink(1, WINDOW)));
+    }
+
+    private void answer(Message probe, LinkAnswer answer) {
+        node.send(probe.reply(), null, "", WorkerLink.HEADER, answer.text());
+        node.loop.runAll();
     }
 
     @Test
@@ -82,10 +88,24 @@ class LinkPaceTest {
         Inbox slow = pull("a", 1, "10");
         slow.messages.clear();
 
-        node.loop.advance(25 * SECOND);
+        node.loop.advance(5 * SECOND);
 
         assertThat(deliveries(slow)).isEmpty();
         answerLastProbe(slow);
         assertThat(deliveries(slow)).hasSize(4);
+    }
+
+    @Test
+    void waitsForALinkOnlyAsLongAsItsNodeIsHeard() {
+        Inbox slow = pull("a", 1, "8");
+        for (int second = 0; second < 60; second++) {
+            answer(slow.messages.getLast(), new LinkAnswer.Waiting());
+            node.loop.advance(SECOND);
+        }
+        assertThat(deliveries(slow)).hasSize(4);
+
+        node.loop.advance(22 * SECOND);
+
+        assertThat(deliveries(slow)).hasSize(8);
     }
 }

@@ -7,6 +7,7 @@ import io.penstock.server.TestingClient;
 import io.penstock.server.TestingProcessCluster;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,12 +16,13 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A worker asks for four times {@code max_pending} in one pull, and reads a message only now and then. */
+/** A consumer has four times {@code max_pending} for a worker that reads a message only now and then. */
 @Tag("wire")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlowLinkWireTest {
@@ -34,6 +36,17 @@ class SlowLinkWireTest {
     void form(@TempDir Path directory) throws Exception {
         nodes = new TestingProcessCluster(directory, 3, null, null);
         nodes.configure("max_pending: 8MB\nwrite_deadline: 2m");
+        nodes.accounts("""
+                accounts {
+                  $SYS { users: [ { user: sys, password: sys } ] }
+                  A { jetstream: enabled, users: [ { user: a, password: a } ]
+                      exports: [ { service: "$JS.API.CONSUMER.MSG.NEXT.>", response_type: stream }, { stream: "shared.>" } ] }
+                  B { users: [ { user: b, password: b } ]
+                      imports: [ { service: { account: A, subject: "$JS.API.CONSUMER.MSG.NEXT.>" }, to: "next.>" },
+                                 { stream: { account: A, subject: "shared.>" } } ] }
+                }
+                no_auth_user: a
+                """);
         nodes.startAll();
         try (TestingClient client = nodes.connect(0, "a")) {
             client.stream("BIG", "'num_replicas':1");
@@ -50,32 +63,102 @@ class SlowLinkWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,explicit", "1,explicit", "1,none"})
-    void aWorkerGetsEachMessageOnceOnOneConnection(int nodesAway, String acks) throws Exception {
-        String name = acks + nodesAway;
-        int home = (leader + nodesAway) % 3;
-        try (TestingClient observer = nodes.connect(home, "a");
-                Socket worker = new Socket()) {
-            observer.require(
-                    "CONSUMER.CREATE.BIG." + name,
-                    "{'stream_name':'BIG','config':{'durable_name':'" + name + "','ack_policy':'" + acks
-                            + "','ack_wait':600000000000}}");
-            worker.setReceiveBufferSize(64 << 10);
-            worker.setSoTimeout((int) TestingClient.PATIENCE.toMillis());
-            worker.connect(new InetSocketAddress(
-                    InetAddress.getLoopbackAddress(), nodes.node(home).port("nats")));
-            send(worker, "CONNECT {\"verbose\":false,\"headers\":true,\"user\":\"a\",\"pass\":\"a\"}\r\nSUB in 1\r\n");
-            send(worker, "PUB $JS.API.CONSUMER.MSG.NEXT.BIG." + name + " in 3\r\n" + MESSAGES + "\r\n");
-            BufferedReader in = new BufferedReader(new InputStreamReader(worker.getInputStream(), ISO_8859_1));
+    @CsvSource({"0,explicit,a", "1,explicit,a", "1,none,a", "1,explicit,b"})
+    void aWorkerGetsEachMessageOnceOnOneConnection(int nodesAway, String acks, String user) throws Exception {
+        String name = acks + nodesAway + user;
+        try (TestingClient observer = nodes.connect(leader, "a");
+                Socket worker = connect(nodesAway, user, "in")) {
+            create(observer, name, "'ack_policy':'" + acks + "'");
+            String next = user.equals("a") ? "$JS.API.CONSUMER.MSG.NEXT" : "next";
 
-            for (int sequence = 1; sequence <= MESSAGES; sequence++) {
-                assertThat(nextDelivery(in)).startsWith("MSG BIG 1 $JS.ACK.BIG." + name + ".1." + sequence + ".");
-                assertThat(in.readLine()).hasSize(MESSAGE_BYTES);
-                int delivered = observer.require("CONSUMER.INFO.BIG." + name, "")
-                        .at("/delivered/stream_seq")
-                        .asInt();
-                assertThat(delivered - sequence).isLessThan(MESSAGES / 2);
-            }
+            send(worker, "PUB " + next + ".BIG." + name + " in 3\r\n" + MESSAGES + "\r\n");
+
+            readAll(worker, observer, name);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0,a", "1,a", "1,b"})
+    void aSubscriberGetsEachMessageOnceThoughAWatcherIsFaster(int nodesAway, String user) throws Exception {
+        String name = "push" + nodesAway + user;
+        try (TestingClient observer = nodes.connect(leader, "a");
+                Socket worker = connect(nodesAway, user, "shared." + name)) {
+            awaitSubscriber(observer, "shared." + name, worker);
+            observer.nats().createDispatcher(_ -> {}).subscribe("shared.*");
+
+            create(observer, name, "'ack_policy':'none','deliver_subject':'shared." + name + "'");
+
+            readAll(worker, observer, name);
+        }
+    }
+
+    @Test
+    void aFasterSubscriberDoesNotOverrunASlowOne() throws Exception {
+        try (TestingClient observer = nodes.connect(leader, "a");
+                Socket worker = connect(0, "a", "both")) {
+            awaitSubscriber(observer, "both", worker);
+            observer.nats().createDispatcher(_ -> {}).subscribe("both");
+
+            create(observer, "both", "'ack_policy':'none','deliver_subject':'both'");
+
+            readAll(worker, observer, "both");
+        }
+    }
+
+    @Test
+    void aWatcherThatDoesNotReadHoldsNobodyUp() throws Exception {
+        try (TestingClient observer = nodes.connect(leader, "a");
+                Socket watcher = connect(0, "a", "watched.*")) {
+            awaitSubscriber(observer, "watched.x", watcher);
+
+            create(observer, "watched", "'ack_policy':'none','deliver_subject':'watched.x'");
+            observer.nats().createDispatcher(_ -> {}).subscribe("watched.x");
+
+            observer.await("CONSUMER.INFO.BIG.watched", "/delivered/stream_seq", MESSAGES);
+        }
+    }
+
+    private Socket connect(int nodesAway, String user, String subject) throws IOException {
+        Socket worker = new Socket();
+        worker.setReceiveBufferSize(64 << 10);
+        worker.setSoTimeout((int) TestingClient.PATIENCE.toMillis());
+        worker.connect(new InetSocketAddress(
+                InetAddress.getLoopbackAddress(),
+                nodes.node((leader + nodesAway) % 3).port("nats")));
+        send(
+                worker,
+                "CONNECT {\"verbose\":false,\"headers\":true,\"user\":\"%s\",\"pass\":\"%s\"}\r\nSUB %s 1\r\n"
+                        .formatted(user, user, subject));
+        return worker;
+    }
+
+    /** Sends empty messages until one arrives. */
+    private static void awaitSubscriber(TestingClient observer, String subject, Socket worker) {
+        StringBuilder read = new StringBuilder();
+        TestingClient.eventually().until(() -> {
+            observer.nats().publish(subject, null);
+            InputStream in = worker.getInputStream();
+            read.append(new String(in.readNBytes(in.available()), ISO_8859_1));
+            return read.toString().endsWith(" 1 0\r\n\r\n");
+        });
+    }
+
+    private static void create(TestingClient observer, String name, String settings) {
+        observer.require(
+                "CONSUMER.CREATE.BIG." + name,
+                "{'stream_name':'BIG','config':{'durable_name':'%s','ack_wait':600000000000,%s}}"
+                        .formatted(name, settings));
+    }
+
+    private static void readAll(Socket worker, TestingClient observer, String name) throws IOException {
+        BufferedReader in = new BufferedReader(new InputStreamReader(worker.getInputStream(), ISO_8859_1));
+        for (int sequence = 1; sequence <= MESSAGES; sequence++) {
+            assertThat(nextDelivery(in)).startsWith("MSG BIG 1 $JS.ACK.BIG." + name + ".1." + sequence + ".");
+            assertThat(in.readLine()).hasSize(MESSAGE_BYTES);
+            int delivered = observer.require("CONSUMER.INFO.BIG." + name, "")
+                    .at("/delivered/stream_seq")
+                    .asInt();
+            assertThat(delivered - sequence).isLessThan(MESSAGES / 2);
         }
     }
 
@@ -85,7 +168,7 @@ class SlowLinkWireTest {
 
     private static String nextDelivery(BufferedReader in) throws IOException {
         String line = in.readLine();
-        while (line.startsWith("INFO ") || line.equals("PING")) {
+        while (line.startsWith("INFO ") || line.equals("PING") || line.endsWith(" 1 0") || line.isEmpty()) {
             line = in.readLine();
         }
         return line;

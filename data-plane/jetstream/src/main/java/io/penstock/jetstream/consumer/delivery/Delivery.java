@@ -207,7 +207,7 @@ public final class Delivery {
         if (push == null) {
             return pulls.canTake();
         }
-        long wait = push.open() ? push.rateWait(context.loop().steady()) : -1;
+        long wait = push.open() ? push.nextWait(context.loop().steady()) : -1;
         if (wait > 0) {
             wakeIn(wait);
         }
@@ -385,7 +385,7 @@ public final class Delivery {
         long now = context.loop().steady();
         allowance.delivered(size + (config().headersOnly() ? message.payload().remaining() : 0));
         if (push != null) {
-            Outcome outcome = outlet.deliver(push.authority(), push.recipient(), push.subject(), out, deliveries);
+            Outcome outcome = outlet.deliver(push.authority(), push.recipient(), push.route(), out, deliveries);
             // A mirror or source must not pass over a message.
             if (outcome == Outcome.WITHHELD
                     && ConsumerRules.counts(config())
@@ -527,10 +527,8 @@ public final class Delivery {
         }
     }
 
-    public boolean answerFlowControl(String subject) {
-        if (config().deliverSubject().isEmpty()) {
-            new LinkPace(context, outlet, wake).answered(subject);
-        }
+    public boolean answerFlowControl(String subject, byte[] headers) {
+        new LinkPace(context, outlet, wake).answered(subject, headers, push != null);
         return push != null && push.answered(subject);
     }
 

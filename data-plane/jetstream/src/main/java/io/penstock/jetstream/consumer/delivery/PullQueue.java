@@ -109,9 +109,7 @@ final class PullQueue {
         // A node of 0.6.0 shows probes to its subscribers, and keeps the link of a pull from an edge site.
         Puller sender =
                 context.group().supports(ClusterFeature.SAFE_DEFAULTS) ? puller : new Puller(puller.recipient(), null);
-        long linkKey = sender.link() == null
-                ? 0
-                : LinkWindows.key(account, sender.link().id());
+        long linkKey = sender.link() == null ? 0 : links.key(sender.link().id(), names);
         PullWaiter waiter = new PullWaiter(names, reply, sender, linkKey, request, priority(request), expires, now);
         waiting.add(waiter);
         anyImpatient |= waiter.noWait();

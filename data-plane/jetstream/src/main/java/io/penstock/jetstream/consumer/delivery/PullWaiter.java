@@ -5,7 +5,7 @@ import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.PullRequest;
 
 /** A pull request that waits for messages. Owned by the loop. */
-final class PullWaiter {
+final class PullWaiter implements LinkPace.Receiver {
     /** No request keeps the loop busy with heartbeats more frequent than this. */
     private static final long SHORTEST_HEARTBEAT = 1_000_000L;
 
@@ -70,27 +70,36 @@ final class PullWaiter {
         return puller;
     }
 
-    WorkerLink link() {
+    @Override
+    public WorkerLink link() {
         return puller.link();
     }
 
-    /** The key of its link's window. */
-    long linkKey() {
+    @Override
+    public long linkKey() {
         return linkKey;
     }
 
-    /** Whether a probe has gone to its reply subject. */
-    boolean wasProbed() {
+    @Override
+    public boolean wasProbed() {
         return probed;
     }
 
-    void probed() {
+    @Override
+    public boolean probed() {
         probed = true;
+        return true;
     }
 
     /** The stream and the consumer as the request named them, as tokens of a subject. */
-    String names() {
+    @Override
+    public String names() {
         return names;
+    }
+
+    @Override
+    public String route() {
+        return reply;
     }
 
     String reply() {

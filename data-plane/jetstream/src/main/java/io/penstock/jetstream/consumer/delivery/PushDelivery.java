@@ -2,12 +2,15 @@ package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.WorkerLink;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.SendWindow;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.LinkWindows;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.loop.OnLoop;
 import io.penstock.jetstream.state.Cut;
@@ -19,12 +22,12 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 
 /**
  * How a push consumer sends: only while somebody listens, no faster than its rate, with heartbeats in silence and with
- * flow control when asked for. Owned by the loop.
+ * flow control when asked for. Without flow control, it keeps to the pace of its subscribers' connections. Owned by the loop.
  *
  * <p>Flow control keeps a window of bytes on their way. It begins at a sixteenth of the limit and doubles with each
  * answer. When half of it is used a request is sent behind the messages; its answer frees what was sent before it.
  */
-final class PushDelivery {
+final class PushDelivery implements LinkPace.Receiver {
     private static final long WINDOW_LIMIT = 32L << 20;
 
     /** A mirror or source holds its window in memory until its log has it, so it gets more only if the distance needs it. */
@@ -41,6 +44,8 @@ final class PushDelivery {
     private final Runnable wake;
     private final AccountContext account;
     private final Outlet outlet;
+    private final LinkPace links;
+    private final long linkKey;
     private String subject;
     private Authority authority;
     private long recipient;
@@ -70,6 +75,8 @@ final class PushDelivery {
         this.wake = wake;
         this.account = context.account();
         this.outlet = outlet;
+        this.links = new LinkPace(context, outlet, wake);
+        this.linkKey = links.key(WorkerLink.SUBSCRIBERS, subjectNames);
     }
 
     Authority authority() {
@@ -134,6 +141,7 @@ final class PushDelivery {
 
     /** What is on its way will not be answered for: the receiver left, or the consumer was set back. */
     void forgetWindow() {
+        links.release(this);
         sourcingLimit.reset();
         releaseLargeWindow();
         onTheirWay = 0;
@@ -149,8 +157,37 @@ final class PushDelivery {
         return inactiveSince;
     }
 
-    String subject() {
+    @Override
+    public String route() {
         return subject;
+    }
+
+    @Override
+    public WorkerLink link() {
+        return progress.live().config().flowControl() ? null : WorkerLink.PUSH;
+    }
+
+    @Override
+    public long linkKey() {
+        return linkKey;
+    }
+
+    @Override
+    public String names() {
+        return subjectNames;
+    }
+
+    @Override
+    public boolean wasProbed() {
+        return true;
+    }
+
+    /** A node of 0.6.0 would show the probe to its subscribers. */
+    @Override
+    public boolean probed() {
+        return context.group().supports(ClusterFeature.SAFE_DEFAULTS)
+                && !account.node().hasOlderRegion()
+                && account.client().answersProbes(subject);
     }
 
     /** Whether somebody listens, and flow control lets a message go. */
@@ -163,9 +200,12 @@ final class PushDelivery {
         rateFree = context.loop().steady();
     }
 
-    /** Nanoseconds until the rate allows another message, 0 when it does. */
-    long rateWait(long now) {
-        return rateFree > now ? rateFree - now : 0;
+    /** Nanoseconds until the rate or the subscribers' connections may allow another message, 0 when they do. */
+    long nextWait(long now) {
+        if (rateFree > now) {
+            return rateFree - now;
+        }
+        return links.holdsBack(this) ? LinkWindows.RETRY_NANOS : 0;
     }
 
     /** A message of this size went out. */
@@ -176,6 +216,7 @@ final class PushDelivery {
             rateFree = Math.max(now, rateFree) + (long) (size * 8e9 / bits);
         }
         if (!progress.live().config().flowControl()) {
+            links.sent(this, size);
             return;
         }
         onTheirWay += size;
