@@ -35,7 +35,7 @@ public final class ClientConnection extends UserConnection {
     final AckTimes acks = context.node().identity().cluster() == null ? null : new AckTimes(System::nanoTime);
 
     final ClientPulls pulls;
-    final LastAnswer lastAnswer;
+    final LastAnswers lastAnswers;
     final WorkerHolds workerHolds;
     private final HoldTicker holdTicker;
 
@@ -51,7 +51,7 @@ public final class ClientConnection extends UserConnection {
     public ClientConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
         super(context, lane, channel, info);
         this.pulls = new ClientPulls(this);
-        this.lastAnswer = new LastAnswer(context.routers().lanes(), lane);
+        this.lastAnswers = new LastAnswers(context.routers().lanes(), this);
         this.workerHolds = new WorkerHolds(lane.loop);
         this.holdTicker = new HoldTicker(lane.loop, workerHolds, this::whileHolding);
         this.session = new ClientSession(this);
@@ -98,7 +98,7 @@ public final class ClientConnection extends UserConnection {
         if (inbox != null) {
             message.setReply(inbox);
         }
-        lastAnswer.arrived(message);
+        lastAnswers.arrived(message);
     }
 
     @Override
@@ -189,7 +189,7 @@ public final class ClientConnection extends UserConnection {
         String text =
                 refused && error != null ? ErrorText.loginEnded(error, request().language()) : error;
         silence();
-        lastAnswer.thenClose(() -> super.closeWith(reason, text));
+        lastAnswers.thenClose(() -> super.closeWith(reason, text));
     }
 
     @Override
@@ -199,13 +199,12 @@ public final class ClientConnection extends UserConnection {
 
     @Override
     public boolean takesLastAnswer(Envelope message) {
-        return isSilenced() && !isClosing() && lastAnswer.passes(message);
+        return isSilenced() && !isClosing() && lastAnswers.passes(message);
     }
 
-    /** A client that goes on sending would lose more by the wait than it gains. */
     @Override
     protected void inputDropped() {
-        lastAnswer.closeNow();
+        lastAnswers.inputDropped();
     }
 
     @Override

@@ -106,13 +106,11 @@ final class NatsPublisher implements Consumer<byte[]> {
             connection.pulls.note(message);
         }
         boolean asks = !message.replySlice().isEmpty() && !AuthorityRules.isPull(message);
-        if (asks) {
-            connection.lastAnswer.asked(message.replySlice());
-        }
+        int key = asks ? connection.lastAnswers.asked(message.replySlice()) : 0;
         int receivers = publisher.route(message);
         if (receivers == 0) {
             if (asks) {
-                connection.lastAnswer.unanswerable();
+                connection.lastAnswers.unanswerable(key);
             }
             publisher.countUnrouted(message.subjectSlice());
             if (message.pull() != null) {

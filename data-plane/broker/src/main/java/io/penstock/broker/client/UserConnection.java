@@ -206,7 +206,12 @@ public abstract class UserConnection extends AccountConnection implements Client
     public void stopped(ClosedReason reason) {
         stopping(reason);
         login.stop();
-        context.clients().ended(this, reason);
+        if (isSilenced() && !lane.loop.isShuttingDown()) {
+            // The client loses what it sends until it sees the close, so that goes out before the events are made.
+            lane.loop.execute(() -> context.clients().ended(this, reason));
+        } else {
+            context.clients().ended(this, reason);
+        }
     }
 
     @Override

@@ -107,6 +107,13 @@ public final class OutboundQueue extends Backlog {
         pace = nanosAfter;
     }
 
+    /** Writes nothing for this time, unless the connection closes. */
+    public void pauseFor(long nanos) {
+        if (pause == null) {
+            pause = connection.lane.loop.schedule(this::resume, nanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
     /** Goes on writing, as after a change of the limit. */
     public void endPause() {
         if (pause != null) {

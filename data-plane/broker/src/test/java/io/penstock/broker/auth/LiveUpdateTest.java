@@ -191,6 +191,42 @@ class LiveUpdateTest {
         }
     }
 
+    @Test
+    void aRevokedClientGetsTheAnswerToAnEarlierRequestThatTookLonger() throws Exception {
+        push(account().build());
+        try (TestingWire service = admitted(account);
+                TestingWire client = admitted(key)) {
+            ask(service, client, "_INBOX.c.slow", "_INBOX.c.quick");
+            service.publish("_INBOX.c.quick", "", "first");
+            assertThat(client.message().payload()).isEqualTo("first");
+            push(account().signingKeys(List.of()).build());
+
+            service.publish("_INBOX.c.slow", "", "second");
+
+            assertThat(client.message().payload()).isEqualTo("second");
+            assertThat(client.next()).isEqualTo("-ERR 'Authorization Violation'");
+        }
+    }
+
+    @Test
+    void oneLateRequestDoesNotCostARevokedClientSeveralAnswers() throws Exception {
+        push(account().build());
+        try (TestingWire service = admitted(account);
+                TestingWire client = admitted(key)) {
+            ask(service, client, "_INBOX.c.1", "_INBOX.c.2");
+            push(account().signingKeys(List.of()).build());
+
+            client.send("PUB orders _INBOX.c.3 0\r\n");
+            assertThat(service.isQuiet()).isTrue();
+            service.publish("_INBOX.c.2", "", "two");
+            service.publish("_INBOX.c.1", "", "one");
+
+            assertThat(client.message().payload()).isEqualTo("two");
+            assertThat(client.message().payload()).isEqualTo("one");
+            assertThat(client.next()).isEqualTo("-ERR 'Authorization Violation'");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"nobody answers", "it sends more", "its reply subject is no inbox"})
     void aRevokedClientThatAwaitsAnAnswerHasNoRights(String course) throws Exception {
