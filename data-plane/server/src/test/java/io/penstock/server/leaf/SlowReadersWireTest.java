@@ -8,6 +8,8 @@ import io.nats.client.Message;
 import io.nats.client.MessageHandler;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.PushSubscribeOptions;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import io.penstock.server.TestingClient;
 import io.penstock.server.TestingNodeProcess;
@@ -15,6 +17,7 @@ import io.penstock.server.TestingProgram;
 import io.penstock.server.TestingSites;
 import io.penstock.testkit.FreePorts;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -101,6 +104,23 @@ class SlowReadersWireTest {
         reader.jetStream().subscribe("BIG", reader.createDispatcher(), worker, false);
 
         worker.assertGetsEachMessageOnce();
+    }
+
+    @Test
+    void severalPushConsumersWithFlowControlWaitForTheirConnection() throws Exception {
+        Connection reader = connectSlowly("a");
+        PushSubscribeOptions options = ConsumerConfiguration.builder()
+                .flowControl(Duration.ofSeconds(30))
+                .buildPushSubscribeOptions();
+        List<Worker> workers = List.of(new Worker(), new Worker(), new Worker(), new Worker());
+
+        for (Worker worker : workers) {
+            reader.jetStream().subscribe("BIG", reader.createDispatcher(), worker, false, options);
+        }
+
+        for (Worker worker : workers) {
+            worker.assertGetsEachMessageOnce();
+        }
     }
 
     private Connection connectSlowly(String user) throws Exception {

@@ -22,7 +22,7 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 
 /**
  * How a push consumer sends: only while somebody listens, no faster than its rate, with heartbeats in silence and with
- * flow control when asked for. Without flow control, it keeps to the pace of its subscribers' connections. Owned by the loop.
+ * flow control when asked for. Unless it feeds a mirror or source, it also keeps to the pace of its subscribers' connections. Owned by the loop.
  *
  * <p>Flow control keeps a window of bytes on their way. It begins at a sixteenth of the limit and doubles with each
  * answer. When half of it is used a request is sent behind the messages; its answer frees what was sent before it.
@@ -164,7 +164,12 @@ final class PushDelivery implements LinkPace.Receiver {
 
     @Override
     public WorkerLink link() {
-        return progress.live().config().flowControl() ? null : WorkerLink.PUSH;
+        ConsumerConfig config = progress.live().config();
+        return config.flowControl() && isSourcing(config) ? null : WorkerLink.PUSH;
+    }
+
+    private static boolean isSourcing(ConsumerConfig config) {
+        return config.sourcing() || config.direct() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
     }
 
     @Override
@@ -215,8 +220,8 @@ final class PushDelivery implements LinkPace.Receiver {
         if (bits > 0) {
             rateFree = Math.max(now, rateFree) + (long) (size * 8e9 / bits);
         }
+        links.sent(this, size);
         if (!progress.live().config().flowControl()) {
-            links.sent(this, size);
             return;
         }
         onTheirWay += size;
@@ -250,8 +255,7 @@ final class PushDelivery implements LinkPace.Receiver {
         if (!answerSubject.equals(requestSubject)) {
             return false;
         }
-        ConsumerConfig config = progress.live().config();
-        boolean sourcing = config.sourcing() || config.direct() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
+        boolean sourcing = isSourcing(progress.live().config());
         // Only half of the window is free in a round trip, so it needs twice what was sent since the request.
         sourcingLimit.answered(2 * (onTheirWay - requestCovers), context.loop().steady() - requestedAt);
         window = Math.min(window * 2, sourcing ? sourcingWindow() : WINDOW_LIMIT);
