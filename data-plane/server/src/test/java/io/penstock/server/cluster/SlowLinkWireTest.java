@@ -13,6 +13,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +105,27 @@ class SlowLinkWireTest {
             create(observer, "both", "'ack_policy':'none','deliver_subject':'both'");
 
             readAll(worker, observer, "both");
+        }
+    }
+
+    @Test
+    void aSlowMemberOfAQueueGroupLosesNothing() throws Exception {
+        Set<Long> seen = ConcurrentHashMap.newKeySet();
+        try (TestingClient observer = nodes.connect(leader, "a");
+                Socket worker = connect(0, "a", "jobs team")) {
+            awaitSubscriber(observer, "jobs", worker);
+            observer.nats()
+                    .createDispatcher(job -> seen.add(job.metaData().streamSequence()))
+                    .subscribe("jobs", "team");
+
+            create(observer, "team", "'ack_policy':'none','deliver_subject':'jobs','deliver_group':'team'");
+
+            InputStream in = worker.getInputStream();
+            StringBuilder read = new StringBuilder();
+            TestingClient.eventually().pollInterval(Duration.ofMillis(10)).until(() -> {
+                read.append(new String(in.readNBytes(in.available()), ISO_8859_1).replace("\0", ""));
+                return seen.size() + read.toString().split("MSG BIG ", -1).length - 1 == MESSAGES;
+            });
         }
     }
 
