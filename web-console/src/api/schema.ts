@@ -13667,6 +13667,8 @@ export interface components {
         Permanent: boolean;
         /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
         ReplaceDeleted: boolean;
+        /** @description Lets the patch change fixed fields, such as `ack_policy`. A new consumer then takes the place of the old one in one step. It gets the messages that were not acknowledged, unless the patch changes the start. */
+        ReplaceConsumer: boolean;
         /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
         AllowStale: boolean;
         Invoice: string;
@@ -19901,6 +19903,8 @@ export interface operations {
     updateConsumer: {
         parameters: {
             query?: {
+                /** @description Lets the patch change fixed fields, such as `ack_policy`. A new consumer then takes the place of the old one in one step. It gets the messages that were not acknowledged, unless the patch changes the start. */
+                replace?: components["parameters"]["ReplaceConsumer"];
                 /** @description Validate and tell the effect; nothing changes, status 200. */
                 dry_run?: components["parameters"]["DryRun"];
             };

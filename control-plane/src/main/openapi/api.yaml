@@ -98,6 +98,9 @@ components:
         already.', schema: {type: boolean, default: false}}
     ReplaceDeleted: {name: replace_deleted, in: query, description: 'When a deleted stream of this name can still be restored,
         delete that for good first. Otherwise: 409 already_exists.', schema: {type: boolean, default: false}}
+    ReplaceConsumer: {name: replace, in: query, schema: {type: boolean, default: false}, description: 'Lets the patch change fixed
+        fields, such as `ack_policy`. A new consumer then takes the place of the old one in one step. It gets the messages that were not
+        acknowledged, unless the patch changes the start.'}
     AllowStale: {name: allow_stale, in: query, schema: {type: boolean, default: false}, description: 'Without it the list is 503
         `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader`
         null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not

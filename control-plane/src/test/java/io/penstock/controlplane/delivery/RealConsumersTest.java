@@ -107,6 +107,27 @@ class RealConsumersTest extends ApiTest {
     }
 
     @Test
+    void aReplacedConsumerGetsOnlyWhatWasNotAcknowledged() throws Exception {
+        api.post(stream + "/consumers", Map.of("name", "worker", "ack_policy", "all"));
+        client.ask("jobs.a", "done");
+        client.ask("jobs.b", "begun");
+        pull("{}").ackSync(RealClient.PATIENCE);
+        pull("{}");
+        JsonNode patch = json("\"max_waiting\": 7, \"ack_policy\": null");
+        assertThat(api.patch(worker, patch, "If-Match", "*").code()).isEqualTo("immutable_field");
+        assertThat(api.patch(worker + "?replace=true&dry_run=true", patch, "If-Match", "*")
+                        .text("consumer.max_waiting"))
+                .isEqualTo("7");
+        assertThat(api.get(worker).text("max_waiting")).isEqualTo("512");
+
+        Answer replaced = api.patch(worker + "?replace=true", patch, "If-Match", "*");
+
+        assertThat(Stream.of("max_waiting", "ack_policy", "num_pending").map(replaced::text))
+                .containsExactly("7", "explicit", "1");
+        assertThat(pull("{}").getData()).asString().isEqualTo("begun");
+    }
+
+    @Test
     void aStuckConsumerShowsWhyAndWhatItWaitsForAndWhoIsPinned() throws Exception {
         api.post(
                 stream + "/consumers",

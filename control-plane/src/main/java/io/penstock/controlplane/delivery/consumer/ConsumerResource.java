@@ -233,12 +233,13 @@ public class ConsumerResource {
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("replace") boolean replace,
             @Doc(schema = "ConsumerPatch") Body<ObjectNode> body) {
         ObjectNode patch = Consumers.fields(body.object());
         ConsumerInfo current = toChange(account, stream, consumer);
         Etags.require(ifMatch, Views.etag(current));
-        return commands.of(() -> consumers.update(account, current, patch))
-                .plan(() -> consumers.tryUpdate(account, current, patch))
+        return commands.of(() -> consumers.update(account, current, patch, replace))
+                .plan(() -> consumers.tryUpdate(account, current, patch, replace))
                 .ok();
     }
 

@@ -33,8 +33,6 @@ import java.util.Optional;
 public class Consumers {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final List<String> FIXED = List.of(
-            "name",
-            "durable_name",
             "deliver_policy",
             "opt_start_seq",
             "ack_policy",
@@ -43,6 +41,7 @@ public class Consumers {
             "idle_heartbeat",
             "max_waiting",
             "mem_storage");
+    private static final List<String> NAMES = List.of("name", "durable_name");
 
     private final JetStream jetStream;
     private final StreamAccess access;
@@ -109,15 +108,19 @@ public class Consumers {
         if (!name.isTextual() || !Names.isBrokerName(name.asText())) {
             throw ProblemException.invalid("name", "pattern", Names.BROKER_RULE);
         }
-        ObjectNode out = NODES.objectNode();
-        out.put("deliver_policy", "all");
-        out.put("ack_policy", "explicit");
-        out.put("replay_policy", "instant");
-        out.setAll(given);
+        ObjectNode out = withDefaults(given);
         if (!given.has("inactive_threshold")) {
             out.put("durable_name", name.asText());
         }
         return out;
+    }
+
+    private static ObjectNode withDefaults(ObjectNode config) {
+        ObjectNode out = NODES.objectNode();
+        out.put("deliver_policy", "all");
+        out.put("ack_policy", "explicit");
+        out.put("replay_policy", "instant");
+        return out.setAll(config);
     }
 
     /** `earlier` is when a run of the same call began that may have made it. */
@@ -138,8 +141,16 @@ public class Consumers {
         return dryRun(account, new ConsumerInfo(info), NODES.objectNode(), config);
     }
 
-    /** The broker heeds `pause_until` in its own call only, so a change of it takes two. */
     public ObjectNode update(String account, ConsumerInfo current, ObjectNode patch) {
+        return update(account, current, patch, /* replace= */ false);
+    }
+
+    /**
+     * The broker heeds `pause_until` in its own call only, so a change of it takes two.
+     *
+     * @param replace whether the broker may replace the consumer to change a fixed field
+     */
+    ObjectNode update(String account, ConsumerInfo current, ObjectNode patch, boolean replace) {
         requireNoConnector(account, current);
         String stream = current.stream();
         String name = current.name();
@@ -147,9 +158,9 @@ public class Consumers {
         JsonNode until = rest.remove("pause_until");
         ConsumerInfo info = current;
         if (!rest.isEmpty()) {
-            ObjectNode config = merged(current, rest);
+            ObjectNode config = merged(current, rest, replace);
             Map<String, ?> details = Map.of("changes", changes(current.config(), config));
-            info = change(account, stream, config, "update", details);
+            info = change(account, stream, config, replace ? "replace" : "update", details);
         }
         if (until == null || until.equals(current.pauseUntil())) {
             return Views.consumer(account, info);
@@ -204,8 +215,13 @@ public class Consumers {
     }
 
     public ObjectNode tryUpdate(String account, ConsumerInfo current, ObjectNode patch) {
+        return tryUpdate(account, current, patch, /* replace= */ false);
+    }
+
+    ObjectNode tryUpdate(String account, ConsumerInfo current, ObjectNode patch, boolean replace) {
         requireNoConnector(account, current);
-        ObjectNode config = check(account, current.stream(), merged(current, patch), "update");
+        ObjectNode config =
+                check(account, current.stream(), merged(current, patch, replace), replace ? "replace" : "update");
         if (patch.hasNonNull("pause_until")) {
             config.set("pause_until", patch.get("pause_until"));
         } else if (patch.has("pause_until")) {
@@ -272,7 +288,7 @@ public class Consumers {
         String api = "CONSUMER.CREATE." + stream + "." + name;
         return new ConsumerInfo(audit.around(
                 account,
-                "consumer." + action + "d",
+                action.equals("create") ? "consumer.created" : "consumer.updated",
                 path(account, stream, name),
                 details,
                 () -> RefusedSettings.ofConsumer(
@@ -295,15 +311,23 @@ public class Consumers {
                 .param("err_code", 10148);
     }
 
-    private static ObjectNode merged(ConsumerInfo current, ObjectNode patch) {
-        JsonNode config = current.config();
-        for (String field : FIXED) {
+    private static void requireSame(List<String> fields, JsonNode config, ObjectNode patch, String remedy) {
+        for (String field : fields) {
             if (patch.has(field) && !ConfigCodec.same(patch.get(field), config.get(field))) {
                 throw ProblemException.invalidField(
-                        ErrorCode.IMMUTABLE_FIELD, field, "immutable", "it cannot be changed after creation");
+                        ErrorCode.IMMUTABLE_FIELD, field, "immutable", "it cannot be changed after creation" + remedy);
             }
         }
+    }
+
+    private static ObjectNode merged(ConsumerInfo current, ObjectNode patch, boolean replace) {
+        JsonNode config = current.config();
+        requireSame(NAMES, config, patch, "");
+        if (!replace) {
+            requireSame(FIXED, config, patch, ", except with replace=true");
+        }
         ObjectNode out = ConsumerMetadata.asMetadata(ConfigCodec.merge(ConsumerMetadata.asFields(config), patch));
+        out = replace ? withDefaults(out) : out;
         out.set("name", current.json().path("name"));
         replaceFilter(out, patch);
         return Configs.CONSUMER_MANAGED.apply(ManagedFields.keep(config, out), patch);

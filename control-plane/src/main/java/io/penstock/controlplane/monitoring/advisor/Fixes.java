@@ -98,7 +98,8 @@ class Fixes {
                     default -> streams.update(account, target.name(), etag, null, body);
                 };
             case CREATE_STREAM -> streams.create(account, false, body);
-            case UPDATE_CONSUMER -> consumerOperations.update(account, target.stream(), target.name(), etag, body);
+            case UPDATE_CONSUMER ->
+                consumerOperations.update(account, target.stream(), target.name(), etag, /* replace= */ false, body);
             case SET_UP_DEAD_LETTERS ->
                 deadLetters.setUp(account, target.stream(), target.name(), body(fix.body(), DeadLetterSetup.class));
             case PAUSE_CONSUMER -> consumerOperations.pause(account, target.stream(), target.name(), pause(fix));

@@ -5,6 +5,7 @@ import io.penstock.jetstream.state.archive.ArchiveRecord;
 import io.penstock.jetstream.state.consumer.ConsumerOrigin;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
+import io.penstock.jetstream.state.consumer.Replacement;
 import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.jetstream.state.mqtt.MqttApplier;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
@@ -316,7 +317,11 @@ public final class RecordApplier {
         ConsumerAction action = ConsumerAction.fromWire(in.text());
         int limit = (int) in.varint();
         ConsumerConfig config = JetStreamJson.readOwn(in.block(), ConsumerConfig.class);
-        consumers.put(name, config, action, now, limit, in.hasMore() ? new ConsumerOrigin(in.text(), "") : null);
+        if (action == ConsumerAction.REPLACE) {
+            consumers.replace(name, config, now, Replacement.read(in));
+        } else {
+            consumers.put(name, config, action, now, limit, in.hasMore() ? new ConsumerOrigin(in.text(), "") : null);
+        }
         return Status.DONE;
     }
 

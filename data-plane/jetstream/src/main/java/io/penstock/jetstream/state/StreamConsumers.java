@@ -11,6 +11,7 @@ import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.EarlierJobs;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.jetstream.state.consumer.Replacement;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.cut.StandbyState;
 import io.penstock.jetstream.state.index.SequenceBitmap;
@@ -18,6 +19,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import java.time.Instant;
 import java.util.List;
@@ -57,6 +59,34 @@ final class StreamConsumers {
         if (!next.equals(existing.config())) {
             configure(existing, next);
         }
+    }
+
+    /** Updates a consumer, or replaces it where an update cannot make the change. It throws as {@link #put} does. */
+    void replace(String name, ConsumerConfig requested, long now, Replacement start) {
+        ConsumerState old = table.get(name);
+        if (old == null || ConsumerRules.obstacleToUpdate(old.config(), requested) == null) {
+            put(name, requested, ConsumerAction.UPDATE, now, 0, null);
+            return;
+        }
+        if (old.id() != start.oldId()) {
+            throw JsError.CONSUMER_CREATE.raise("the consumer was created again meanwhile");
+        }
+        ConsumerRules.checkReplacement(stream.config(), table, old, requested);
+        ConsumerConfig next = ConsumerRules.withRequiredLevel(ConsumerRules.keepingPause(old.config(), requested));
+        table.remove(name);
+        ConsumerState created = table.edit(table.create(name, now, next), consumer -> {
+            consumer.origin(old.origin());
+            consumer.mirrorReader(old.isMirrorReader());
+        });
+        announceRemoval(old);
+        if (start.next() == 0) {
+            searches.begin(created, stream.config());
+        } else {
+            stream.events()
+                    .consumerAdded(table.edit(created, one -> one.startWith(start.unfinished(), start.next() - 1)));
+        }
+        // Retention comes last, so that it keeps what the new consumer needs.
+        release(old);
     }
 
     /** Makes a standby's copies those of a cut. A consumer that a client made on the standby stays as it is. */
@@ -157,10 +187,20 @@ final class StreamConsumers {
         if (state == null) {
             return false;
         }
-        searches.cancel(name);
+        announceRemoval(state);
+        release(state);
+        return true;
+    }
+
+    private void announceRemoval(ConsumerState state) {
+        searches.cancel(state.name());
         noteChanged(state);
         stream.touched();
         stream.events().consumerRemoved(state);
+    }
+
+    /** Lets go of the messages that the stream kept for a removed consumer. */
+    private void release(ConsumerState state) {
         String receiver = ConsumerRules.sourcedBy(state.config());
         if (receiver != null && stream.features().deletions().exists()) {
             stream.features().receivers().add(receiver, false);
@@ -171,7 +211,6 @@ final class StreamConsumers {
         if (Retention.retains(state)) {
             retention.interestChanged();
         }
-        return true;
     }
 
     /** Sets a consumer back; answers the first sequence it will deliver, or 0 when there is no such consumer. */

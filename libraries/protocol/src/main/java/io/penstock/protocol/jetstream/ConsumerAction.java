@@ -10,7 +10,9 @@ public enum ConsumerAction {
     /** Create it; one that exists must be identical. */
     CREATE("create"),
     /** Update one that exists. */
-    UPDATE("update");
+    UPDATE("update"),
+    /** Update one that exists, or replace it where an update cannot make the change. Only the control plane may ask for it. */
+    REPLACE("replace");
 
     private final String wire;
 

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.consumer;
 
 import io.penstock.broker.account.ConnectorSubjects;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.api.request.AuditEvents;
@@ -33,6 +34,7 @@ import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
+import io.penstock.jetstream.state.consumer.Replacement;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -304,6 +306,10 @@ public final class ConsumerCreation {
             ApiCall call, StreamLeader stream, String id, ConsumerConfig config, ConsumerAction action, int limit) {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
+        if (action == ConsumerAction.REPLACE) {
+            replace(call, stream, id, config, limit);
+            return;
+        }
         boolean exists;
         try {
             exists = precheck(stream, id, config, action, limit);
@@ -340,10 +346,42 @@ public final class ConsumerCreation {
         account.quotas().addConsumer(parent, config, granted, refused);
     }
 
+    /** One record removes the old consumer and adds the new one, so no failure leaves the stream without either. */
+    private void replace(ApiCall call, StreamLeader stream, String id, ConsumerConfig config, int limit) {
+        if (!call.management()) {
+            throw JsError.CONSUMER_CREATE.raise("only the REST API can replace a consumer");
+        }
+        StreamMachine machine = stream.machine();
+        ConsumerState stored = machine.consumer(id);
+        if (stored == null || ConsumerRules.obstacleToUpdate(stored.config(), config) == null) {
+            admit(call, stream, id, config, ConsumerAction.UPDATE, limit);
+            return;
+        }
+        if (!stream.group().supports(ClusterFeature.SAFE_DEFAULTS)) {
+            throw JsError.CONSUMER_CREATE.raise("replacing a consumer needs release 0.7.0 on all nodes");
+        }
+        ConsumerLeader old = stream.consumer(id);
+        if (old == null) {
+            throw JsError.CONSUMER_CREATE.raise("the consumer still searches for its start; try again");
+        }
+        ConsumerRules.checkReplacement(machine.config(), machine.consumerTable(), old.live(), config);
+        if (config.optStartTime() != null) {
+            machine.store().exactSequenceAt(GoTime.nanos(config.optStartTime()));
+        }
+        ByteWriter record = head(id, config, ConsumerAction.REPLACE, limit);
+        Replacement.of(old.live(), config, machine.config(), machine.store()).write(record);
+        // Acknowledgements that follow the replacement in the log are ignored.
+        old.logProgress();
+        put(call, stream, id, config, record.toBytes(), new AccountQuotas.Reservation());
+    }
+
+    private static ByteWriter head(String id, ConsumerConfig config, ConsumerAction action, int limit) {
+        return new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
+    }
+
     private static byte[] record(
             ApiCall call, StreamLeader stream, String id, ConsumerConfig config, ConsumerAction action, int limit) {
-        ByteWriter record =
-                new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
+        ByteWriter record = head(id, config, action, limit);
         boolean promoted = StreamRole.of(stream.machine().config()).isPromoted();
         return (promoted ? record.text(call.askedName(stream.name())) : record).toBytes();
     }

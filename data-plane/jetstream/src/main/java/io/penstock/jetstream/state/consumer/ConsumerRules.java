@@ -6,13 +6,13 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.DeliverPolicy;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JsError;
-import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** What a consumer must obey with regard to the stream and the consumers that are there already. */
@@ -30,6 +30,20 @@ public final class ConsumerRules {
     public static final String SOURCE_KEY = "_nats.src.stream";
 
     private static final int MAX_STREAM_NAME = 255;
+
+    private record Fixed(String name, Function<ConsumerConfig, Object> value) {}
+
+    private static final List<Fixed> FIXED = List.of(
+            new Fixed("deliver policy", ConsumerConfig::deliverPolicy),
+            new Fixed("storage type", ConsumerConfig::memStorage),
+            new Fixed("direct", ConsumerConfig::direct),
+            new Fixed("sourcing", ConsumerConfig::sourcing),
+            new Fixed("start sequence", ConsumerConfig::optStartSeq),
+            new Fixed("start time", ConsumerConfig::optStartTime),
+            new Fixed("ack policy", ConsumerConfig::ackPolicy),
+            new Fixed("replay policy", ConsumerConfig::replayPolicy),
+            new Fixed("heart beats", ConsumerConfig::idleHeartbeat),
+            new Fixed("flow control", ConsumerConfig::flowControl));
 
     private ConsumerRules() {}
 
@@ -151,14 +165,34 @@ public final class ConsumerRules {
         if (stream.retention() != RetentionPolicy.WORKQUEUE) {
             return;
         }
+        checkWorker(config);
+        if (counted > 0) {
+            checkUnique(others, "", config);
+        }
+    }
+
+    private static void checkWorker(ConsumerConfig config) {
         if (config.ackPolicy() != AckPolicy.EXPLICIT && config.ackPolicy() != AckPolicy.FLOW_CONTROL) {
             throw JsError.CONSUMER_WQ_REQUIRES_EXPLICIT_ACK.raise();
         }
         if (config.deliverPolicy() != DeliverPolicy.ALL) {
             throw JsError.CONSUMER_WQ_CONSUMER_NOT_DELIVER_ALL.raise();
         }
-        if (counted > 0) {
-            checkUnique(others, "", config);
+    }
+
+    /** Checks a request that replaces a consumer by a new one of its name. */
+    public static void checkReplacement(
+            StreamConfig stream, ConsumerTable others, ConsumerState old, ConsumerConfig next) {
+        if (!counts(old.config()) || !counts(next)) {
+            throw JsError.CONSUMER_CREATE.raise("the consumer of a mirror or source can not be replaced");
+        }
+        if (old.hasDeadLetterWork()) {
+            throw JsError.CONSUMER_CREATE.raise(
+                    "dead letters wait or a redrive is unfinished; replace the consumer once they are done");
+        }
+        if (stream.retention() == RetentionPolicy.WORKQUEUE && !old.isMirrorReader()) {
+            checkWorker(next);
+            checkUnique(others, old.name(), next);
         }
     }
 
@@ -219,23 +253,10 @@ public final class ConsumerRules {
         if (stream.retention() == RetentionPolicy.WORKQUEUE && !copies && !existing.isMirrorReader()) {
             checkUnique(others, existing.name(), next);
         }
-        same(now.deliverPolicy(), next.deliverPolicy(), "deliver policy");
-        same(now.memStorage(), next.memStorage(), "storage type");
-        same(now.direct(), next.direct(), "direct");
-        same(now.sourcing(), next.sourcing(), "sourcing");
-        same(now.optStartSeq(), next.optStartSeq(), "start sequence");
-        same(now.optStartTime(), next.optStartTime(), "start time");
-        same(now.ackPolicy(), next.ackPolicy(), "ack policy");
-        same(now.replayPolicy(), next.replayPolicy(), "replay policy");
-        same(now.idleHeartbeat(), next.idleHeartbeat(), "heart beats");
-        same(now.flowControl(), next.flowControl(), "flow control");
-        if (now.deliverSubject().isEmpty() && !next.deliverSubject().isEmpty()) {
-            throw JsError.CONSUMER_CREATE.raise("can not update pull consumer to push based");
+        String obstacle = obstacleToUpdate(now, next);
+        if (obstacle != null) {
+            throw JsError.CONSUMER_CREATE.raise(obstacle);
         }
-        if (!now.deliverSubject().isEmpty() && next.deliverSubject().isEmpty()) {
-            throw JsError.CONSUMER_CREATE.raise("can not update push consumer to pull based");
-        }
-        same(now.maxWaiting(), next.maxWaiting(), "max waiting");
         if (!next.backoff().isEmpty()
                 && next.maxDeliver() != -1
                 && next.backoff().size() > next.maxDeliver()) {
@@ -243,9 +264,18 @@ public final class ConsumerRules {
         }
     }
 
-    private static void same(Object now, Object next, String what) throws JsException {
-        if (!Objects.equals(now, next)) {
-            throw JsError.CONSUMER_CREATE.raise(what + " can not be updated");
+    /** Why only a new consumer can have the next configuration, or null. */
+    public static String obstacleToUpdate(ConsumerConfig now, ConsumerConfig next) {
+        for (Fixed field : FIXED) {
+            if (!Objects.equals(field.value().apply(now), field.value().apply(next))) {
+                return field.name() + " can not be updated";
+            }
         }
+        if (now.deliverSubject().isEmpty() != next.deliverSubject().isEmpty()) {
+            return now.deliverSubject().isEmpty()
+                    ? "can not update pull consumer to push based"
+                    : "can not update push consumer to pull based";
+        }
+        return now.maxWaiting() == next.maxWaiting() ? null : "max waiting can not be updated";
     }
 }
