@@ -121,7 +121,7 @@ func TestAccAChildThatSpellsOutItsParentStopsTheReplacement(t *testing.T) {
 
 	config = strings.Replace(config, `"old-`, `"new-`, 1)
 	f.write(strings.Replace(config, "penstock_service_account.s.id", f.mustRun("output", "principal"), 1))
-	f.mustRefuse(replacing(apply, "service_account.s"), "Refusing to replace", `Roles: "viewer"`)
+	f.mustRefuse(replacing(apply, "service_account.s"), "would be lost")
 	f.write(config)
 	f.mustSay(replacing(apply))
 	f.mustHaveNoChanges()

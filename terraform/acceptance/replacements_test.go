@@ -113,7 +113,7 @@ resource "penstock_mqtt_settings" "m" {
 
 	literal := strings.TrimSpace(f.mustRun("output", "account"))
 	edit("second", "third", reference, literal)
-	f.mustRefuse(replacing(applyNow, "account.a"), "Refusing to replace", "MQTT settings: configured")
+	f.mustRefuse(replacing(applyNow, "account.a"), "penstock_mqtt_settings", "would be lost")
 	edit(literal, reference)
 	f.mustSay(replacing(applyNow))
 	f.mustHaveNoChanges()
@@ -141,6 +141,28 @@ func TestATaintedStreamIsNotRenamedUnderAConsumerThatKeepsTheName(t *testing.T) 
 	f.mustRefuse(replacing(applyNow), `Consumers: "worker"`)
 	edit(`"OLD"`, "penstock_stream.s.name")
 	f.mustSay(replacing(applyNow))
+	f.mustHaveNoChanges()
+}
+
+func TestAConsumerComesBackInTheSameApply(t *testing.T) {
+	f, server, edit := appliedToFake(t, streamWithWorker)
+	f.mustSay(replacing("plan -out=saved", "stream.s"), "penstock_consumer.c will be updated")
+	f.mustRun("apply", "saved")
+	f.mustHaveNoChanges()
+
+	edit(`"penstock_stream" "s"`, `"penstock_stream" "moved"`, "penstock_stream.s.", "penstock_stream.moved.")
+	f.mustSay(replacing(applyNow))
+	f.mustHaveNoChanges()
+	if calls := server.Calls("DELETE", "/consumers/"); len(calls) != 0 {
+		t.Errorf("the consumer was deleted %d times before its stream", len(calls))
+	}
+
+	edit(`"OLD"`, `"NEW"`, "force_destroy", "allow_destructive_replace = true\nforce_destroy")
+	f.mustSay(replacing(applyNow), "penstock_consumer.c must be replaced")
+	f.mustHaveNoChanges()
+
+	edit("orders", "second")
+	f.mustSay(replacing(applyNow, "account.a"), "penstock_consumer.c must be replaced")
 	f.mustHaveNoChanges()
 }
 

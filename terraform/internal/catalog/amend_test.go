@@ -30,3 +30,11 @@ func TestAPatchGetsTheDefaultsThatTheAPIDoesNotApply(t *testing.T) {
 		wantJSON(t, patch, each.want)
 	}
 }
+
+func TestAConsumersFixedFieldsAreNotManaged(t *testing.T) {
+	patch, state := api.Object{"ack_policy": "none", "max_ack_pending": nil}, kind.Values{managedFields: []any{"ack_wait", "max_ack_pending"}}
+	if err := Consumer.Amend(t.Context(), nil, kind.Values{"ack_policy": "none"}, state, patch); err != nil {
+		t.Fatal(err)
+	}
+	wantJSON(t, patch, `{"ack_policy":"none","managed_fields":["ack_wait"],"max_ack_pending":null}`)
+}

@@ -13,7 +13,7 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/quantity"
 )
 
-const copyConsumer = "What was acknowledged so far would be forgotten. Add another consumer, let the old one run dry, switch clients; or set on_immutable_change = \"recreate\" to start anew, or \"reset\" to go on after the last message up to which all were acknowledged."
+const copyConsumer = "What was acknowledged so far would be forgotten. Add another consumer, let the old one run dry, switch clients; or set on_immutable_change = \"recreate\" to start anew, or \"reset\" to go on with the messages that were not acknowledged."
 
 // ofConnector matches the consumers that connectors create.
 var ofConnector = regexp.MustCompile(`^connector-conn_[0-9A-Z]{26}(-reset)?$`)
@@ -30,18 +30,16 @@ var Consumer = &engine.Kind{
 	ByName:       true,
 	Identity:     []string{"account", "stream", "name"},
 	CreateSchema: "ConsumerCreate", PatchSchema: "ConsumerPatch", ObjectSchema: "Consumer",
-	Whole:    true,
-	DryRun:   true,
-	Example:  "such as acme/prod/orders/ORDERS/billing-worker",
-	Shape:    tidy,
-	Validate: validateConsumer,
-	Plan:     planConsumer,
-	Amend:    amendManaged,
-	Change:   changeConsumer,
-	Owned:    func(consumer api.Object) bool { return ofConnector.MatchString(api.Text(consumer, "name")) },
-	Exclusive: engine.Exclusive{Attrs: []string{"filter_subject", "filter_subjects"},
-		Caveat: "A consumer continues after its last delivery, so it does not get older jobs of a subject that it takes over. " +
-			"Let those finish first, or afterwards move it to the start with the action penstock_move_consumer."},
+	Whole:     true,
+	DryRun:    true,
+	Example:   "such as acme/prod/orders/ORDERS/billing-worker",
+	Shape:     tidy,
+	Validate:  validateConsumer,
+	Plan:      planConsumer,
+	Amend:     amendConsumer,
+	Change:    changeConsumer,
+	Owned:     func(consumer api.Object) bool { return ofConnector.MatchString(api.Text(consumer, "name")) },
+	Exclusive: engine.Exclusive{Attrs: []string{"filter_subject", "filter_subjects"}},
 	Frees: func(state, _ kind.Values) []string {
 		return []string{Stream.Key(kind.Values{"account": state["account"], "name": state["stream"]})}
 	},
@@ -51,7 +49,7 @@ var Consumer = &engine.Kind{
 		{Name: "stream", Field: "stream_name", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Remedy: copyConsumer, Check: check.StreamName, Doc: "Name of the stream"},
 	}, fromAPI(consumerFields, copyConsumer, consumerNotes), []kind.Attr{
 		{Name: "on_immutable_change", Type: kind.String, Mode: kind.Follow, Local: true, Default: "error", OneOf: []string{"error", "recreate", "reset"},
-			Doc: "What a change does that only a new consumer could have: a plan error; a new consumer that starts anew, shown as a replacement (`recreate`); or, in place, a new consumer under the same name that goes on after the last message up to which all were acknowledged (`reset`). With `reset`, messages acknowledged out of turn after that one come again, and a changed start is where it begins"},
+			Doc: "What a change does that only a new consumer could have: a plan error; a new consumer that starts anew, shown as a replacement (`recreate`); or, in place, a new consumer under the same name that gets the messages that were not acknowledged (`reset`). The service does that in one step. With `reset`, a changed start is where it begins"},
 		createdAt(),
 		timeouts(),
 	}),
@@ -103,19 +101,22 @@ func planConsumer(ctx context.Context, env *engine.Env, step *engine.PlanStep) e
 			step.Warnings = append(step.Warnings, fmt.Sprintf("ack_wait %s has no effect: the first time of backoff, %s, takes its place. Set both alike, or leave ack_wait out.", step.Config["ack_wait"], first(list)))
 		}
 	}
-	// The server derives these two from other settings.
+	// The server derives these from other settings.
 	if changes(step, "backoff") && step.Config["ack_wait"] == nil {
 		open(step, "ack_wait")
 	}
 	if changes(step, "priority_policy") && step.Config["priority_timeout"] == nil {
 		open(step, "priority_timeout")
 	}
+	if changes(step, "ack_policy") && step.Config["max_ack_pending"] == nil && (step.State["ack_policy"] == "none" || step.Plan["ack_policy"] == "none") {
+		open(step, "max_ack_pending")
+	}
 	if err := keepThreshold(ctx, env, step); err != nil {
 		return err
 	}
 	if step.State != nil && step.Kind.MadeAnew(step.State, step.Plan) {
 		step.Plan["created_at"] = kind.Unknown
-		step.Warnings = append(step.Warnings, "The consumer is deleted and made anew under its name, since on_immutable_change is \"reset\". "+startsAt(step.Kind, step.State, step.Plan))
+		step.Warnings = append(step.Warnings, "The consumer is made anew under its name, since on_immutable_change is \"reset\". "+startsAt(step.Kind, step.State, step.Plan))
 	}
 	planManaged(step)
 	return nil
@@ -125,13 +126,17 @@ func planConsumer(ctx context.Context, env *engine.Env, step *engine.PlanStep) e
 // seconds and delete the consumer.
 func keepThreshold(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
 	const name = "inactive_threshold"
-	if !changes(step, name) || step.Config[name] != nil || step.Kind.MadeAnew(step.State, step.Plan) {
+	if !changes(step, name) || step.Config[name] != nil {
 		return nil
 	}
 	if err := env.Ready(); err != nil {
 		return err
 	}
 	consumer, err := read(ctx, env, step.Kind.Item, step.State)
+	if api.IsGone(err) {
+		// Its stream was replaced earlier in this apply.
+		return nil
+	}
 	if err != nil || api.Text(consumer, "durable_name") != "" {
 		return err
 	}

@@ -21,7 +21,7 @@ func managed() kind.Attr {
 // planManaged leaves an unconfigured list to the server, which adds the fields that an update sets.
 func planManaged(step *engine.PlanStep) {
 	updates := slices.ContainsFunc(step.Kind.Attrs, func(a kind.Attr) bool { return !a.Local && changes(step, a.Name) })
-	if updates && step.Config[managedFields] == nil && !step.Kind.MadeAnew(step.State, step.Plan) {
+	if updates && step.Config[managedFields] == nil {
 		open(step, managedFields)
 	}
 }

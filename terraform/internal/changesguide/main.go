@@ -29,20 +29,19 @@ and the apply stops if the value turns out to be another one.
 ## Replacing a parent
 
 This holds for a changed attribute, ` + "`-replace`" + ` and a tainted resource. Protection stops the plan or the apply. Other objections only warn in the plan, because a destroy runs that plan first.
-If the apply fails before the parent goes, its consumers and entries keep their data but leave the state: import them.
 
 | Replaced | Its children |
 |---|---|
-| Stream or bucket | Consumers and entries are replaced in the same apply; a consumer follows a new name only with ` + "`on_immutable_change = \"recreate\"`" + `. Snapshot schedules, schema bindings and connectors stay. A share is carried over if this configuration manages it, and ends otherwise. The plan [names what stalls](changing-together.md#what-a-replacement-stalls), such as mirrors and connectors. |
+| Stream or bucket | Consumers and entries are created again in the same apply. The plan shows that as an update, and they stay in the state with their data if the parent stays. Under a new name they are replaced, a consumer only with ` + "`on_immutable_change = \"recreate\"`" + `. Snapshot schedules, schema bindings and connectors stay. A share is carried over if this configuration manages it, and ends otherwise. The plan [names what stalls](changing-together.md#what-a-replacement-stalls), such as mirrors and connectors. |
 | Account, user, export, share, service account | They are replaced in the same apply. |
 | Signing key group | Users and edge sites are replaced if they allow it. Otherwise the plan warns and the apply fails. |
 | Project | The plan warns of its accounts and service accounts. The apply fails while it has accounts. |
 | Schema, notification channel | The apply fails, and keeps it, while a binding or rule uses it. |
 
-Refer to the parent's resource, as in ` + "`stream = penstock_stream.orders.name`" + `. A child that spells out the id stops the apply, or is lost after a warning. One that spells
-out the name stops it or may need another apply, as may one in another state. The plan's warning lists what the parent holds,
+Refer to the parent's resource, as in ` + "`stream = penstock_stream.orders.name`" + `. A child that spells out the id or name stops the plan or the apply
+if it would be lost. The provider cannot see children in another state or under another alias, so it treats them as unmanaged. The plan's warning lists what the parent holds,
 up to 100 names of each kind. With ` + "`-replace`" + `, Terraform drops it unless another resource is planned later, so the apply repeats it; ` + "`terraform taint`" + ` keeps it.
-With ` + "`create_before_destroy`" + `, a changed attribute only warns. Any other replacement stops before it deletes a parent that still has children, managed or not, and the next apply deletes them.
+With ` + "`create_before_destroy`" + `, a forced replacement stops before it deletes a parent that still has unmanaged children, and the next apply deletes them.
 `
 
 func main() {

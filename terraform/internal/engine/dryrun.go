@@ -89,9 +89,6 @@ func (r *Resource) warnOfConflict(state kind.Values, conflict error, restTried b
 	if !restTried && slices.ContainsFunc(r.kind.Attrs, func(a kind.Attr) bool { return a.Removes }) {
 		text += " The plan cannot say what this change removes."
 	}
-	if isTakenSubject(conflict) && r.kind.Exclusive.Caveat != "" {
-		text += " " + r.kind.Exclusive.Caveat
-	}
 	diagnostics.AddWarning(fmt.Sprintf("The change of %s %q needs another change", r.kind.TypeName(), nameOf(state)), text+"\n"+conflict.Error())
 }
 

@@ -56,18 +56,16 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	}
 	if state != nil {
 		r.kind.warnOfDrift(ctx, config, state, plan, req.Private, &resp.Diagnostics)
-		replace := r.goesWithParent(state, &resp.Diagnostics)
-		if replace {
-			resp.RequiresReplace = append(resp.RequiresReplace, path.Root("id"))
-			resp.Diagnostics.Append(note(ctx, resp.Private, withParentKey, "true")...)
-		}
-		if r.object(state, plan, &resp.Diagnostics, func(at path.Path) {
+		replace, anew := false, r.comesBackWithParent(state, plan)
+		if !anew && r.object(state, plan, &resp.Diagnostics, func(at path.Path) {
 			replace = true
 			resp.RequiresReplace = append(resp.RequiresReplace, at)
 		}) {
 			return
 		}
-		if replace {
+		if anew {
+			r.openForNew(config, plan)
+		} else if replace {
 			r.openForNew(config, plan)
 			if r.ready(&resp.Diagnostics) && r.mayDestroy(r.guardOld(ctx, state, plan), &resp.Diagnostics) {
 				r.planReplacement(ctx, state, plan, nil, resp.Private, &resp.Diagnostics)
@@ -157,7 +155,8 @@ func (r *Resource) planDestroy(ctx context.Context, state kind.Values, diagnosti
 	} else if !r.mayDestroy(err, diagnostics) {
 		return
 	}
-	r.env.Note("destroy of "+r.kind.Key(state), true)
+	r.noteKeys("destroy of", state)
+	refuseLoss(r.strandedChild(state), diagnostics)
 	r.warnOfContents(ctx, state, diagnostics)
 }
 

@@ -20,8 +20,8 @@ import (
 // Terraform does not tell a child that its parent is replaced, and a reference by name does not change. But it plans the parent
 // first and in the same process, so the parent leaves notes in the Env.
 //
-// A destroy starts with an ordinary plan, which the provider cannot tell from any other. So an objection to a replacement is a
-// warning in the plan, and an error only in the delete that belongs to that plan.
+// A destroy starts with an ordinary plan, which the provider cannot tell from any other. So a guard's objection to a replacement
+// is a warning in the plan, and an error only in the delete that belongs to that plan.
 
 // Content is a list of objects that the API deletes with their parent.
 type Content struct {
@@ -51,8 +51,6 @@ const (
 const (
 	// plannedKey holds the object's key in the private state.
 	plannedKey = "planned"
-	// withParentKey marks, in a plan's private state, a child that its parent's delete removes.
-	withParentKey = "with_parent"
 	// refusalKey holds, in a plan's private state, the reason why the delete must not run.
 	refusalKey = "refusal"
 	// asNewKey holds, in a plan's private state, the name of an object that seemed to replace none.
@@ -139,29 +137,9 @@ func (r *Resource) noteExisting(ctx context.Context, config, state kind.Values, 
 	}
 	r.noteFate(state, kept)
 	r.env.Note("state of "+r.kind.Key(state), state)
-	diagnostics := r.noteParents(config, state)
-	diagnostics.Append(r.env.takePostponed()...)
+	diagnostics := r.env.takePostponed()
+	r.noteParents(config, state, &diagnostics)
 	return append(diagnostics, note(ctx, data, plannedKey, r.kind.Key(state))...)
-}
-
-// noteParents records the parents that the configuration names. A reference to a replaced parent's id is unknown, so a known id
-// was spelled out. Parent and child each write their note before they read the other's, so either order of planning finds it.
-func (r *Resource) noteParents(config, state kind.Values) diag.Diagnostics {
-	var diagnostics diag.Diagnostics
-	child := fmt.Sprint(r.kind.TypeName(), " ", state["id"])
-	for _, key := range r.kind.parentKeys(config) {
-		r.env.Note("child in "+key, child)
-		if isID := !strings.HasPrefix(key, "/"); isID && r.env.fateOf(key) == replaced {
-			diagnostics.AddWarning(child+" loses its parent", leftBehind(child, key).Error())
-		}
-	}
-	return diagnostics
-}
-
-const referToParent = "Make it refer to the parent's resource, without ignore_changes, instead of spelling out the name or id."
-
-func leftBehind(child, parent any) error {
-	return fmt.Errorf("%v would be lost with %v and not created again. %s", child, parent, referToParent)
 }
 
 // planNew finds out whether an object without a state replaces another. For -replace and replace_triggered_by, Terraform plans
@@ -182,22 +160,15 @@ func (r *Resource) planNew(ctx context.Context, plan kind.Values, data privateWr
 		return
 	}
 	diagnostics.Append(note(ctx, data, asNewKey, fmt.Sprint(plan[r.kind.nameAttr()]))...)
-	if r.env.fateOf(r.kind.Key(plan)) == kept {
+	if key := r.kind.Key(plan); r.env.fateOf(key) == kept && r.env.Noted("state of "+key) == nil {
 		r.noteFate(plan, created)
 	}
 }
 
-// planForced handles the second plan of a -replace. Terraform drops its warnings, so the next resource shows them. A child that
-// was planned earlier would be lost unannounced, so it stops the apply.
+// planForced handles the second plan of a -replace. Terraform drops its warnings, so the next resource shows them.
 func (r *Resource) planForced(ctx context.Context, state, plan kind.Values, data privateWriter, diagnostics *diag.Diagnostics) {
-	refusal := r.guardOld(ctx, state, plan)
-	for _, key := range r.kind.keys(state) {
-		if child := r.env.Noted("child in " + key); child != nil && refusal == nil {
-			refusal = leftBehind(child, state["id"])
-		}
-	}
 	var found diag.Diagnostics
-	r.planReplacement(ctx, state, plan, refusal, data, &found)
+	r.planReplacement(ctx, state, plan, r.guardOld(ctx, state, plan), data, &found)
 	diagnostics.Append(found.Errors()...)
 	diagnostics.Append(note(ctx, data, forcedKey, "true")...)
 	r.env.postponeWarnings(found.Warnings())
@@ -220,7 +191,11 @@ func (e *Env) takePostponed() diag.Diagnostics {
 // planReplacement names what a replacement deletes, or marks it as refused. The caller may have a refusal already. Children inherit
 // it, because the apply destroys them before it reaches their parent.
 func (r *Resource) planReplacement(ctx context.Context, state, plan kind.Values, refusal error, data privateWriter, diagnostics *diag.Diagnostics) {
+	if r.kind.Key(state) != r.kind.Key(plan) {
+		r.noteKeys("vacated", state)
+	}
 	r.noteFate(state, replaced)
+	refuseLoss(r.strandedChild(state), diagnostics)
 	if refusal == nil {
 		refusal = r.guardReplacement(ctx, state, plan)
 	}
@@ -267,9 +242,6 @@ func (r *Resource) guardReplacement(ctx context.Context, state, plan kind.Values
 			return refusal
 		}
 	}
-	if child := r.env.Noted("child in " + r.kind.Key(state)); child != nil {
-		return leftBehind(child, state["id"])
-	}
 	if r.kind.GuardReplace == nil {
 		return nil
 	}
@@ -309,6 +281,12 @@ func (r *Resource) checkDelete(ctx context.Context, state kind.Values, data priv
 	if refusal = noted(ctx, data, refusalKey); refusal != "" {
 		return refusal, ""
 	}
+	if r.kind.ByName {
+		r.noteFate(state, replaced)
+		if loss := r.strandedChild(state); loss != nil {
+			return loss.Error(), ""
+		}
+	}
 	// A tainted object is not recognised under a new name or without a refresh.
 	newName, deposed := noted(ctx, data, asNewKey), r.isDeposed(state)
 	if !r.mayBeUnannounced(ctx, state, data) {
@@ -318,7 +296,7 @@ func (r *Resource) checkDelete(ctx context.Context, state kind.Values, data priv
 	var remedy string
 	switch {
 	case stops && deposed && r.mayBeForced(state):
-		remedy = "The new one exists. The next apply deletes the old one with all that it still holds."
+		remedy = "The new one exists. The next apply deletes the old one with those that Terraform does not manage."
 	// The children of a stream or bucket that keeps its name stay in it until it goes.
 	case stops && newName != "" && (!r.kind.ByName || newName != state[r.kind.nameAttr()]):
 		remedy = "To delete the others, untaint it and use -replace."
@@ -335,6 +313,7 @@ func (r *Resource) noteDeleted(state kind.Values) {
 		key, _ = Expand(r.kind.Item, state)
 	}
 	r.env.Note("deleted "+key, true)
+	r.noteKeys("gone", state)
 }
 
 // parentFate is the fate of the account, stream or bucket with which the API would delete the object.
@@ -359,43 +338,7 @@ func (k *Kind) cannotFollow(attr string, state kind.Values) string {
 	return text
 }
 
-// goesWithParent tells whether this plan replaces the stream or bucket that holds the object. A parent that is only known to be
-// new may just lack its import, so its children get a warning and stay.
-func (r *Resource) goesWithParent(state kind.Values, diagnostics *diag.Diagnostics) bool {
-	if r.kind.Parent == nil || !r.kind.Parent.ByName {
-		return false
-	}
-	parent := r.parentFate(state)
-	if parent == created {
-		diagnostics.AddWarning(fmt.Sprintf("%s %v may be deleted with its %s", r.kind.TypeName(), state["id"], r.kind.ParentAttr),
-			fmt.Sprintf("This plan creates %q. If it also destroys the present one, apply a second time to create this object again.", state[r.kind.ParentAttr]))
-	}
-	return parent == replaced
-}
-
-func (r *Resource) noteCreate(plan kind.Values) {
-	r.env.mu.Lock()
-	if r.env.created == nil {
-		r.env.created = map[*Kind][]kind.Values{}
-	}
-	r.env.created[r.kind] = append(r.env.created[r.kind], plan)
-	r.env.mu.Unlock()
-	if path, err := Expand(r.kind.Collection, plan); err == nil {
-		r.env.Note("created in "+path, fmt.Sprintf("%s %q", r.kind.TypeName(), plan[r.kind.nameAttr()]))
-	}
-}
-
-// warnOfEarlyChild runs after a delete. Without a reference, Terraform may create a child before it deletes the old parent.
-func (r *Resource) warnOfEarlyChild(state kind.Values, diagnostics *diag.Diagnostics) {
-	for _, content := range r.kind.Contents {
-		path, _ := Expand(content.Path, state)
-		if child := r.env.Noted("created in " + path); child != nil {
-			diagnostics.AddWarning("Apply again", fmt.Sprintf("%v did not wait for the new %q and may have been deleted with the old one. %s", child, nameOf(state), referToParent))
-		}
-	}
-}
-
-const onlyReferring = "\nAfter a replacement, only the resources that refer to it and that this plan replaces are created again."
+const onlyReferring = "\nAfter a replacement, only the resources that refer to it are created again."
 
 const unlessGoingToo = "\nThis does not apply to those that the same run destroys or replaces."
 

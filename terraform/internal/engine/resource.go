@@ -102,7 +102,11 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 	if resp.Diagnostics.HasError() {
 		return
 	}
-	r.noteCreate(plan)
+	r.noteCreate(ctx, plan)
+	r.create(ctx, config, plan, resp)
+}
+
+func (r *Resource) create(ctx context.Context, config, plan kind.Values, resp *resource.CreateResponse) {
 	answer, err := r.createInTurn(ctx, withWriteOnly(r.kind.Attrs, plan, config))
 	switch {
 	case err != nil && answer == nil:
@@ -112,7 +116,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 		resp.Diagnostics.AddWarning("Created, but not all as planned", err.Error())
 	}
 	if r.kind.ByName {
-		r.env.Note("exists "+r.kind.Key(plan), true)
+		r.noteKeys("exists", plan)
 	}
 	object, err := r.kind.await(ctx, r.env, answer.Body, plan)
 	if err != nil {
@@ -199,6 +203,17 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 			r.env.resume(ctx, r.kind.Key(state), &resp.Diagnostics)
 		}
 	}()
+	if r.comesBackWithParent(state, plan) {
+		if r.awaitNewParent(ctx, state) {
+			made := resource.CreateResponse{State: resp.State, Identity: resp.Identity, Private: resp.Private}
+			r.create(ctx, config, plan, &made)
+			resp.State = made.State
+			resp.Diagnostics.Append(made.Diagnostics...)
+			return
+		}
+		// The old parent has stayed, so the settings that the plan left open keep their values.
+		plan, _ = kind.Settle(r.kind.Attrs, config, state, plan)
+	}
 	// A reference that was unknown in the plan is known now, and may turn out to be another one.
 	if r.object(state, plan, &resp.Diagnostics, nil) {
 		return
@@ -244,7 +259,7 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	// Terraform stores the private state of a failed delete, and the marks hold for one plan only.
 	defer func() {
 		if resp.Diagnostics.HasError() {
-			for _, key := range []string{refusalKey, withParentKey, asNewKey, forcedKey, forceDestroyKey} {
+			for _, key := range []string{refusalKey, asNewKey, forcedKey, forceDestroyKey} {
 				resp.Diagnostics.Append(note(ctx, resp.Private, key, "")...)
 			}
 		}
@@ -257,10 +272,6 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	refusal, left := r.checkDelete(ctx, state, req.Private)
 	if refusal != "" {
 		resp.Diagnostics.AddError("Refusing to replace "+r.kind.TypeName(), refusal)
-		return
-	}
-	// If the parent's replacement fails, the child must still have its position or value.
-	if noted(ctx, req.Private, withParentKey) != "" {
 		return
 	}
 	if noted(ctx, req.Private, forceDestroyKey) != "" {
@@ -285,7 +296,6 @@ func (r *Resource) Delete(ctx context.Context, req resource.DeleteRequest, resp 
 	if stalled != "" {
 		resp.Diagnostics.AddWarning(fmt.Sprintf("Deleting the old %s %q stalled what depends on it", r.kind.TypeName(), nameOf(state)), stalled+unlessGoingToo)
 	}
-	r.warnOfEarlyChild(state, &resp.Diagnostics)
 }
 
 func (r *Resource) guard(ctx context.Context, state kind.Values) error {

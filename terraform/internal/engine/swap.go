@@ -18,8 +18,6 @@ import (
 type Exclusive struct {
 	// Attrs may hold the subjects, as a string or a set. At most one of them is set.
 	Attrs []string
-	// Caveat is added to the plan's warning when another object has a subject.
-	Caveat string
 }
 
 // swap is an update that wants other subjects. Where such updates wait for each other in a circle, one gives its subjects up first.

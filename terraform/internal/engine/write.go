@@ -188,6 +188,11 @@ func (k *Kind) change(ctx context.Context, env *Env, state, plan kind.Values, pa
 
 // PatchItem sends a merge patch.
 func (k *Kind) PatchItem(ctx context.Context, env *Env, state kind.Values, patch api.Object, etag string) (*api.Answer, error) {
+	return k.PatchWith(ctx, env, state, patch, etag, nil)
+}
+
+// PatchWith sends a merge patch with query parameters.
+func (k *Kind) PatchWith(ctx context.Context, env *Env, state kind.Values, patch api.Object, etag string, query url.Values) (*api.Answer, error) {
 	path, err := Expand(k.Item, state)
 	if err != nil {
 		return nil, err
@@ -195,7 +200,7 @@ func (k *Kind) PatchItem(ctx context.Context, env *Env, state kind.Values, patch
 	if patch["metadata"] != nil {
 		k.addLabels(env, patch)
 	}
-	return env.Client.Do(ctx, api.Call{Method: http.MethodPatch, Path: path, Body: patch, IfMatch: etag})
+	return env.Client.Do(ctx, api.Call{Method: http.MethodPatch, Path: path, Query: query, Body: patch, IfMatch: etag})
 }
 
 // unchanged looks again after a version mismatch. The version also moves with what is not ours to manage, so a change counts

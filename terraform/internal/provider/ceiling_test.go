@@ -1,6 +1,7 @@
 package provider_test
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"testing"
@@ -93,12 +94,18 @@ resource "penstock_consumer" "c" {
 			ConfigPlanChecks: expectAction("penstock_consumer.c", plancheck.ResourceActionUpdate),
 		},
 		{
+			PreConfig: func() {
+				// One call leaves no moment at which a killed apply could lose the position.
+				if calls := f.Calls("PATCH", "/consumers/c"); len(calls) != 1 || !strings.Contains(fmt.Sprint(calls[0]), "replace") {
+					t.Errorf("reset made the calls %v, want one with replace=true", calls)
+				}
+			},
 			Config:           with("max_waiting = 30\non_immutable_change = \"recreate\""),
 			ConfigPlanChecks: expectAction("penstock_consumer.c", plancheck.ResourceActionReplace),
 		},
 		{Config: with("max_waiting = 30\non_immutable_change = \"recreate\""), ConfigPlanChecks: emptyPlan},
 	}})
-	if deleted, made := len(f.Calls("DELETE", "/consumers/c")), len(f.Calls("POST", "/consumers")); deleted != 3 || made != 3 {
-		t.Errorf("deleted %d times and made %d times, want 3 with the end of the test, and 3", deleted, made)
+	if deleted, made := len(f.Calls("DELETE", "/consumers/c")), len(f.Calls("POST", "/consumers")); deleted != 2 || made != 2 {
+		t.Errorf("deleted %d times and made %d times, want 2 with the end of the test, and 2", deleted, made)
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
-func TestAConsumerIsReplacedOnlyIfItsStreamGoes(t *testing.T) {
+func TestAConsumerIsCreatedAgainOnlyIfItsStreamGoes(t *testing.T) {
 	f := serve(t)
 	const streams = accountBase + `
 resource "penstock_stream" "s" {
@@ -41,11 +41,95 @@ resource "penstock_consumer" "c" {
 		// A second resource with the stream's name is a mistake, not a replacement.
 		{Config: f.with(streams, 2), PlanOnly: true, ExpectNonEmptyPlan: true,
 			ConfigPlanChecks: resource.ConfigPlanChecks{PostApplyPostRefresh: consumer(plancheck.ResourceActionNoop)}},
-		{Config: f.with(streams, 1), Taint: stream, ConfigPlanChecks: resource.ConfigPlanChecks{PreApply: consumer(plancheck.ResourceActionReplace)}},
+		{Config: f.with(streams, 1), Taint: stream, ConfigPlanChecks: resource.ConfigPlanChecks{PreApply: consumer(plancheck.ResourceActionUpdate)}},
 	}})
 	if calls := f.Calls("DELETE", "/consumers/c"); len(calls) != 1 {
 		t.Errorf("the consumer was deleted %d times, want only by the final destroy", len(calls))
 	}
+}
+
+func TestChildrenStayInTheStateIfTheirParentsReplacementFails(t *testing.T) {
+	f := serve(t)
+	config := f.with(accountBase+`
+resource "penstock_kv_bucket" "b" {
+  account            = penstock_account.a.id
+  name               = "b"
+  force_destroy      = true
+  delete_permanently = true
+}
+resource "penstock_kv_entry" "e" {
+  account = penstock_account.a.id
+  bucket  = penstock_kv_bucket.b.name
+  key     = "k"
+  value   = "v"
+}
+resource "penstock_stream" "s" {
+  account            = penstock_account.a.id
+  name               = "S"
+  force_destroy      = true
+  delete_permanently = true
+}
+resource "penstock_consumer" "c" {
+  account = penstock_account.a.id
+  stream  = penstock_stream.s.name
+  name    = "c"
+}
+%s`, "")
+	refuse := func() {
+		f.Inject(contract.Fault{Method: "DELETE", Times: 2, Status: 403, Code: "forbidden"})
+	}
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: config},
+		{PreConfig: refuse, Taint: []string{"penstock_stream.s", "penstock_kv_bucket.b"}, Config: config, ExpectError: regexp.MustCompile(`Cannot delete`)},
+		{PreConfig: f.Mend, RefreshState: true, ExpectNonEmptyPlan: true, Check: resource.ComposeTestCheckFunc(
+			resource.TestCheckResourceAttr("penstock_consumer.c", "name", "c"),
+			resource.TestCheckResourceAttr("penstock_kv_entry.e", "value", "v"))},
+		{Config: config},
+	}})
+	if made, written := len(f.Calls("POST", "/consumers")), len(f.Calls("PUT", "/entries/k")); made != 2 || written != 2 {
+		t.Errorf("made the consumer %d times and the entry %d times, want 2 each", made, written)
+	}
+}
+
+func TestAChildThatIsPlannedAfterItsParentAndKeepsItsAddressStopsThePlan(t *testing.T) {
+	const config = accountBase + `
+resource "terraform_data" "trigger" {
+  input = %[1]d
+}
+resource "penstock_service_account" "s" {
+  count = %[2]d
+  name  = "deploy"
+  lifecycle { replace_triggered_by = [terraform_data.trigger] }
+}
+resource "penstock_stream" "s" {
+  account                   = penstock_account.a.id
+  name                      = %[3]q
+  force_destroy             = true
+  allow_destructive_replace = true
+}
+resource "terraform_data" "old" {
+  input = [one(penstock_service_account.s[*].id), penstock_stream.s.name]
+  lifecycle { ignore_changes = [input] }
+}
+resource "penstock_role_assignment" "r" {
+  principal = terraform_data.old.output[0]
+  role      = "viewer"
+}
+resource "penstock_consumer" "c" {
+  account = penstock_account.a.id
+  stream  = terraform_data.old.output[1]
+  name    = "c"
+}
+`
+	f := serve(t)
+	lost := regexp.MustCompile(`would\s+be\s+lost`)
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: f.with(config, 1, 1, "S")},
+		{Config: f.with(config, 2, 1, "S"), PlanOnly: true, ExpectError: lost},
+		{Config: f.with(config, 1, 0, "S"), PlanOnly: true, ExpectError: lost},
+		{Config: f.with(config, 1, 1, "T"), PlanOnly: true, ExpectError: lost},
+		{Config: f.with(config, 1, 1, "S"), ConfigPlanChecks: emptyPlan},
+	}})
 }
 
 func TestAChildThatKeepsItsParentsIDStopsTheReplacement(t *testing.T) {
@@ -74,7 +158,6 @@ resource "penstock_role_assignment" "r" {
 	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(config, 1, "", parent)},
 		{Config: f.with(config, 2, "penstock_role_assignment.r", `""`), ExpectError: lost},
-		{Config: f.with(config, 3, "penstock_role_assignment.r", `""`), Destroy: true},
 	}})
 }
 
@@ -106,20 +189,13 @@ func TestARenamedParentIsNotReplacedUnderAChildThatKeepsItsID(t *testing.T) {
 	for name, c := range map[string]struct {
 		lifecycle string
 		taint     []string
-		destroy   bool
 	}{
-		"triggered, created first, then destroyed": {createFirst + trigger, nil, true},
-		"triggered, created first, then corrected": {createFirst + trigger, nil, false},
-		"tainted, created first, then corrected":   {createFirst, parent, false},
-		"tainted, then destroyed":                  {"", parent, true},
-		"tainted, then corrected":                  {"", parent, false},
+		"triggered, created first": {createFirst + trigger, nil},
+		"tainted, created first":   {createFirst, parent},
+		"tainted":                  {"", parent},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := serve(t)
-			last := reference
-			if c.destroy {
-				last = literal
-			}
 			kept := func() {
 				if len(f.Calls("DELETE", "/service-accounts/")) > 0 {
 					t.Error("the old parent was deleted")
@@ -127,8 +203,9 @@ func TestARenamedParentIsNotReplacedUnderAChildThatKeepsItsID(t *testing.T) {
 			}
 			providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 				{Config: f.with(renamedParent, 1, c.lifecycle, literal)},
-				{Config: f.with(renamedParent, 2, c.lifecycle, literal), Taint: c.taint, ExpectError: regexp.MustCompile(`(?s)would\s+be\s+lost.*Roles: "viewer"`)},
-				{PreConfig: kept, Config: f.with(renamedParent, 2, c.lifecycle, last), Destroy: c.destroy},
+				{Config: f.with(renamedParent, 2, c.lifecycle, literal), Taint: c.taint, ExpectError: regexp.MustCompile(`would\s+be\s+lost`)},
+				{PreConfig: kept, Config: f.with(renamedParent, 2, c.lifecycle, literal), ExpectError: regexp.MustCompile(`would\s+be\s+lost`)},
+				{PreConfig: kept, Config: f.with(renamedParent, 2, c.lifecycle, reference)},
 			}})
 		})
 	}
@@ -191,7 +268,7 @@ func TestTaintedParentsOfChildrenThatCannotFollowAreDestroyed(t *testing.T) {
 	}})
 }
 
-func TestAChildThatKeepsATaintedParentsIDStopsOnlyTheReplacement(t *testing.T) {
+func TestAChildThatKeepsATaintedParentsIDStopsTheReplacement(t *testing.T) {
 	const config = base + `
 resource "penstock_account" "b" {
   project = penstock_project.p.id
@@ -236,11 +313,10 @@ resource "penstock_import" "i" {
 		{Config: childrenFirst},
 		{Taint: []string{"penstock_user.parent", "penstock_share.parent"}, Config: childrenFirst,
 			ExpectError: regexp.MustCompile(`(?s)(would\s+be\s+lost.*){2}`)},
-		{Config: childrenFirst, Destroy: true},
 	}})
 }
 
-func TestAChildCreatedBeforeItsOldParentGoesIsNamed(t *testing.T) {
+func TestAChildCreatedBeforeItsOldParentGoesStopsTheDelete(t *testing.T) {
 	server := configured(t, serve(t))
 	schemas, err := providerSchemas()
 	if err != nil {
@@ -276,7 +352,7 @@ func TestAChildCreatedBeforeItsOldParentGoesIsNamed(t *testing.T) {
 	if len(said) != 1 {
 		t.Fatalf("got %d diagnostics", len(said))
 	}
-	if !strings.Contains(said[0].Detail, `penstock_consumer "c" did not wait`) {
+	if said[0].Severity != tfprotov6.DiagnosticSeverityError || !strings.Contains(said[0].Detail, `penstock_consumer "c" would be lost`) {
 		t.Error(said[0].Detail)
 	}
 }
