@@ -157,6 +157,19 @@ public final class ConsumerLeader {
         chargeMemory();
     }
 
+    /**
+     * Stops a removed consumer. Workers give up at "Consumer Deleted", so those of a replaced one are told to pull again.
+     *
+     * @param present the consumer that has its name now, or null
+     */
+    void stopRemoved(ConsumerState present) {
+        boolean replaced = present != null && present.id() != live().id();
+        if (replaced) {
+            expirePulls();
+        }
+        stop(replaced ? "Leadership Change" : "Consumer Deleted");
+    }
+
     /** Makes workers pull again at once. After "Leadership Change", the Java client waits for its heartbeat alarm. */
     void expirePulls() {
         delivery.expirePulls();

@@ -444,12 +444,7 @@ public final class LedConsumers implements StreamEvents {
     public void consumerRemoved(ConsumerState state) {
         ConsumerLeader leader = active.remove(state.name());
         if (leader != null) {
-            ConsumerState present = machine.consumer(state.name());
-            boolean replaced = present != null && present.id() != state.id();
-            if (replaced) {
-                leader.expirePulls();
-            }
-            leader.stop(replaced ? "Leadership Change" : "Consumer Deleted");
+            leader.stopRemoved(machine.consumer(state.name()));
         }
         inactivity.remove(state.name());
         counts.remove(state.name());
