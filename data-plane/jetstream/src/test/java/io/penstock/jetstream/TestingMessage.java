@@ -7,6 +7,7 @@ import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.StreamLeaders;
 import io.penstock.broker.internal.StreamTrace;
+import io.penstock.jetstream.state.header.Headers;
 import java.util.function.Supplier;
 
 /** A message on its way to a handler, from a client of an account. */
@@ -55,6 +56,13 @@ public record TestingMessage(
     TestingMessage from(MessageOrigin user, StreamTrace step) {
         return new TestingMessage(
                 subject, reply, headers, payload, pauses, account, rights, admitted, moveMark, user, step);
+    }
+
+    /** A test's publishers share one client, so the header {@code Batcher} stands for a connection that has sent a fast batch. */
+    @Override
+    public int batchMark() {
+        String mark = headers.length == 0 ? null : Headers.value(headers, "Batcher");
+        return mark == null ? 0 : Integer.parseInt(mark);
     }
 
     @Override

@@ -58,6 +58,11 @@ public interface InboundMessage {
         return MoveMark.NONE;
     }
 
+    /** The same for all messages of a connection since its first fast batch; 0 for those of other connections. */
+    default int batchMark() {
+        return 0;
+    }
+
     /** Whether it came over a leaf link of which this node is the spoke. */
     default boolean isFromHub() {
         return false;

@@ -31,7 +31,7 @@ public interface StreamLeaders {
          */
         boolean keepsRequests();
 
-        /** Whether every node that may lead it knows {@link RequestId.Kind#BATCH}. */
+        /** Whether every node that may lead it knows {@link RequestId.Kind#BATCH}, and traces a numbered publish. */
         boolean takesNumberedBatches();
 
         /** Whether the request is a direct get that followers answer too. Only those of object buckets have a target. */

@@ -72,8 +72,11 @@ public final class MessageReader {
                     ? null
                     : ResendMark.of(bytes, message.queueOffset(last), message.queueLength(last));
             describe(message, bytes, envelope, traced ? 1 : 0, mark == null ? last : last - 1);
+            if (traced && !startTrace(envelope)) {
+                return;
+            }
             boolean unwanted = mark == null
-                    ? (!traced || startTrace(envelope)) && router.route(envelope) == 0
+                    ? router.route(envelope) == 0
                     : !marked.route(envelope, mark, bytes, message.queueOffset(last));
             if (unwanted) {
                 onUnwanted.accept(envelope);
@@ -114,7 +117,8 @@ public final class MessageReader {
             int move = MoveMark.decode(bytes, message.queueOffset(i), message.queueLength(i));
             if (move != MoveMark.NONE) {
                 envelope.setMoveMark(move);
-            } else if (!AuthorityMark.read(bytes, message.queueOffset(i), message.queueLength(i), envelope)) {
+            } else if (!AuthorityMark.read(bytes, message.queueOffset(i), message.queueLength(i), envelope)
+                    && !envelope.batch.read(bytes, message.queueOffset(i), message.queueLength(i))) {
                 envelope.queues().add(bytes, message.queueOffset(i), message.queueLength(i));
             }
         }

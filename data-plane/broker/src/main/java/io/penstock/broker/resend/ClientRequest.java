@@ -16,6 +16,8 @@ import io.penstock.broker.routing.LeaderRouter;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.RoutingAccount;
+import io.penstock.broker.sharing.HeaderBlock;
+import io.penstock.broker.tracing.TraceHeaders;
 import io.penstock.broker.transport.Slice;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -41,6 +43,7 @@ final class ClientRequest extends OpenRequest {
     private final RoutingAccount account;
     private final Authority authority;
     private final boolean untrustedReply;
+    private final int batchMark;
     private final String subject;
     private final String reply;
     private byte[] headers;
@@ -65,11 +68,19 @@ final class ClientRequest extends OpenRequest {
         this.account = message.account();
         this.authority = message.authority();
         this.untrustedReply = message.hasUntrustedReply();
+        this.batchMark = message.batchMark();
         this.subject = message.route();
         this.reply = message.reply();
-        this.headers = policy == Policy.UNKEPT ? AnswerBatch.NOTHING : message.headers();
+        this.headers = policy == Policy.UNKEPT ? AnswerBatch.NOTHING : untracedHeaders(message);
         this.payload = policy == Policy.UNKEPT ? AnswerBatch.NOTHING : message.payload();
         this.pull = message.pull();
+    }
+
+    /** The trace ends with the first routing. */
+    private static byte[] untracedHeaders(Envelope message) {
+        return message.trace() == null
+                ? message.headers()
+                : HeaderBlock.with(message.headers(), TraceHeaders.DESTINATION, TraceHeaders.DISABLED);
     }
 
     static int bytesOf(Envelope message) {
@@ -207,6 +218,7 @@ final class ClientRequest extends OpenRequest {
         try {
             message.open(origin, account, authority);
             message.setUntrustedReply(untrustedReply);
+            message.batch.set(batchMark);
             message.setSubject(subject);
             message.setReply(reply);
             message.content().set(headers, payload);

@@ -103,6 +103,7 @@ public final class RequestQueue {
 
     private long lastNumber;
     private long openBytes;
+    private long unkeptBytes;
     private long freedBytes;
     private long resumeBelow;
 
@@ -223,6 +224,22 @@ public final class RequestQueue {
         }
         unsent.add(request);
         return null;
+    }
+
+    /**
+     * Numbers a publish that nobody keeps or awaits, so that a leader stores it behind the open requests or not at all.
+     * Returns null if requests wait, or if a window of such publishes has gone out since the last answer.
+     */
+    synchronized RequestId numberUnkept(RequestId.Kind kind, int bytes) {
+        if (!reachable || !unsent.isEmpty() || unkeptBytes >= WINDOW_BYTES) {
+            return null;
+        }
+        unkeptBytes += bytes;
+        sender.requests++;
+        long previous = inFlight == 0 ? 0 : lastSent;
+        lastSent = ++lastNumber;
+        long oldestOpen = open.isEmpty() ? lastSent : oldest(open).number;
+        return new RequestId(kind, sender.id, generation, term, attempt, lastSent, previous, oldestOpen, false);
     }
 
     private boolean maySend(long now) {
@@ -490,6 +507,7 @@ public final class RequestQueue {
             turnsBegan = takesTurns(now) ? now : turnsBegan;
         }
         progressAt = now;
+        unkeptBytes = 0;
         afterSilence = false;
         endWait();
         forget(request);

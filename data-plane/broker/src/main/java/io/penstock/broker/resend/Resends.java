@@ -73,6 +73,12 @@ public final class Resends implements LeaderRouter.Resender {
         return true;
     }
 
+    @Override
+    public boolean hasOpenRequests(Router router, Target stream) {
+        return router.lane() instanceof LoopLane
+                && loops.get(router.lane().index).hasOpenRequests(stream);
+    }
+
     /** A numbered request goes to its leader whatever that node's interest, which would bypass a route's permissions. */
     private boolean mayResend() {
         return node.options().cluster().permissions().equals(RoutePermissions.ALL);
@@ -91,15 +97,21 @@ public final class Resends implements LeaderRouter.Resender {
 
     /**
      * Only event loops have senders, so a group's thread passes its republished messages to one. A stream always gets them
-     * through the same loop, which keeps their order. Returns false without a leader to wait for, or without memory.
+     * through the same loop, which keeps their order. Returns false if the message is left to ordinary routing.
      */
     private boolean passToLoop(Router from, Envelope message, Target stream) {
         RoutingAccount account = message.account();
         int bytes = ClientRequest.bytesOf(message);
         LoopSenders loop = loops.get(Math.floorMod(stream.key().hashCode(), loops.size()));
         boolean waits = stream.leader() != null || loop.byStream.containsKey(stream.key());
-        if (!waits || !account.memory().input().tryChargeSpare(bytes)) {
+        if (!waits) {
             return false;
+        }
+        // The copy lasts only until the loop's next turn, so it may go beyond the spare memory.
+        if (!account.memory().input().tryCharge(bytes)) {
+            boolean dropped = loop.hasOpenRequests(stream);
+            account.graph().lane(from.lane()).unrouted += dropped ? 1 : 0;
+            return dropped;
         }
         LoopLane lane = loop.lane;
         Routers routers = from.leaders().routers();
@@ -170,6 +182,11 @@ public final class Resends implements LeaderRouter.Resender {
                 schedule();
             }
             return sender;
+        }
+
+        boolean hasOpenRequests(Target stream) {
+            StreamSender sender = byStream.get(stream.key());
+            return sender != null && sender.hasOpenRequests();
         }
 
         @Override

@@ -101,7 +101,13 @@ final class StreamSender {
             queue.resumeLater(publisher.pauseInputFor(ClusterTimeouts.REQUEST_WAIT_NANOS));
         }
         boolean hasReply = !message.replySlice().isEmpty();
-        if (!kept && queue.mayBypass(now)) {
+        if (!kept && !hasReply && kind == RequestId.Kind.PUBLISH && queue.hasOpenRequests()) {
+            RequestId id = queue.numberUnkept(kind, ClientRequest.bytesOf(message));
+            if (id != null) {
+                toAll(message, id);
+                return true;
+            }
+        } else if (!kept && queue.mayBypass(now)) {
             if (!kind.isPublish() || (!hasReply && kind != RequestId.Kind.BATCH) || publisher == null) {
                 return false;
             }
@@ -123,15 +129,7 @@ final class StreamSender {
         if (id != null) {
             noteLeader(message);
         }
-        if (id != null && route != null) {
-            request.reachedOthers =
-                    router.leaders().toOthers(message, stream, OTHERS, route, ResendMark.FIRST.encode(id));
-        } else {
-            if (id != null) {
-                MarkedMessages.toLeader(router, message, stream, id, localAnswers);
-            }
-            request.reachedOthers = router.leaders().toOthers(message, stream, OTHERS, null, null);
-        }
+        request.reachedOthers = toAll(message, id);
         if (!fits) {
             account.graph().lane(router.lane()).unrouted++;
             if (!request.fail(PublishFailure.NO_MEMORY)) {
@@ -139,6 +137,17 @@ final class StreamSender {
             }
         }
         return true;
+    }
+
+    /** Routes a message to its other subscribers, and with an id to the leader too. Returns whether it reached others. */
+    private boolean toAll(Envelope message, RequestId id) {
+        if (id != null && route != null) {
+            return router.leaders().toOthers(message, stream, OTHERS, route, ResendMark.FIRST.encode(id));
+        }
+        if (id != null) {
+            MarkedMessages.toLeader(router, message, stream, id, localAnswers);
+        }
+        return router.leaders().toOthers(message, stream, OTHERS, null, null);
     }
 
     private static Policy policyOf(Envelope message, RequestId.Kind kind, Target stream) {
@@ -183,10 +192,11 @@ final class StreamSender {
     boolean takeCopy(Envelope message, Target current, long now) {
         RequestId.Kind kind = ClientRequest.kindOfPublish(message);
         Policy policy = policyOf(message, kind, current);
-        if (!prepare(message, current, now)
-                || (policy == Policy.UNNUMBERED && queue.mayBypass(now))
-                || !memory.tryChargeSpare(ClientRequest.bytesOf(message))) {
+        if (!prepare(message, current, now) || (policy == Policy.UNNUMBERED && queue.mayBypass(now))) {
             return false;
+        }
+        if (!memory.tryChargeSpare(ClientRequest.bytesOf(message))) {
+            return takeUnkept(message, kind, policy);
         }
         ClientRequest request = new ClientRequest(this, message, kind, policy);
         request.reachedOthers = true;
@@ -196,6 +206,25 @@ final class StreamSender {
             toLeader(message, id);
         }
         return true;
+    }
+
+    /** By ordinary routing, a copy could reach the next leader before the open requests. It is dropped if they wait. */
+    private boolean takeUnkept(Envelope message, RequestId.Kind kind, Policy policy) {
+        if (!queue.hasOpenRequests()) {
+            return false;
+        }
+        RequestId id = policy == Policy.UNNUMBERED ? null : queue.numberUnkept(kind, ClientRequest.bytesOf(message));
+        if (id == null) {
+            account.graph().lane(router.lane()).unrouted++;
+        } else {
+            toLeader(message, id);
+        }
+        return true;
+    }
+
+    /** Any thread. */
+    boolean hasOpenRequests() {
+        return queue.hasOpenRequests();
     }
 
     /** Returns false if the stream's requests need no queue. */

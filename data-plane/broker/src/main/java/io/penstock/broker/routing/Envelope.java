@@ -30,14 +30,13 @@ import java.util.Set;
  * forwarding and reuses it; owned by the lane's thread.
  */
 public final class Envelope implements RoutedMessage {
-    private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n".getBytes(StandardCharsets.US_ASCII);
-
     private final Router router;
     private final Slice subject = new Slice();
     private final Slice reply = new Slice();
     private final Content content = new Content();
     private final QueueNames queues = new QueueNames();
     private final QueueChoices choices = new QueueChoices();
+    public final BatchMark batch = new BatchMark();
 
     /** What receivers are shown instead of the subject that it is routed by; empty for that subject. */
     private final Slice shown = new Slice();
@@ -121,6 +120,7 @@ public final class Envelope implements RoutedMessage {
         broken = false;
         hiddenReplyLength = 0;
         moveMark = MoveMark.NONE;
+        batch.set(0);
         shown.clear();
         queues.clear();
         leafCluster.clear();
@@ -265,6 +265,7 @@ public final class Envelope implements RoutedMessage {
         fromRegion = from.fromRegion;
         hidden = from.hidden;
         moveMark = from.moveMark;
+        batch.set(from.batchMark());
         broken = from.broken;
         subject.set(from.subject);
         subjectHash = from.subjectHash;
@@ -329,6 +330,11 @@ public final class Envelope implements RoutedMessage {
     @Override
     public int moveMark() {
         return moveMark;
+    }
+
+    @Override
+    public int batchMark() {
+        return batch.value();
     }
 
     public void setMoveMark(int mark) {
@@ -417,14 +423,6 @@ public final class Envelope implements RoutedMessage {
 
     public int subjectHash() {
         return subjectHash;
-    }
-
-    /** Whether it is a server's notice that nobody took a request. Known by its header, so that it crosses routes. */
-    boolean isNoResponders() {
-        return content.payloadLength() == 0
-                && content.headers().startsWith(NO_RESPONDERS)
-                && shown.isEmpty()
-                && !(source instanceof Origin.Client);
     }
 
     /** Returns true once for each receiver, so that one with several matching subscriptions can take a single copy. */

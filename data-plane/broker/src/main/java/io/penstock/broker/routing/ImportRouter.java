@@ -55,6 +55,9 @@ final class ImportRouter {
             return 0;
         }
         List<Taker> all = takers(message, plan, importers);
+        if (message.trace() != null && !mayCopyTraced(all)) {
+            return 0;
+        }
         List<Taker> served = all;
         for (int i = 0; i < all.size(); i++) {
             if (!send(message, all.get(i))) {
@@ -66,13 +69,22 @@ final class ImportRouter {
         return served.size();
     }
 
+    /**
+     * A trace cannot follow a copy, so a traced message is copied only if it could otherwise pass earlier ones. An older node
+     * would store both the copy and the traced message.
+     */
+    private boolean mayCopyTraced(List<Taker> all) {
+        return routers.resender().leaders().takesMarkForAllImporters()
+                && all.stream().anyMatch(taker -> routers.resender().hasOpenRequests(router, taker.stream));
+    }
+
     private static boolean isPublishOfThisNode(Envelope message) {
         return message.connection() != null
                 && message.crossesRoutes()
                 && !message.queues().isRelayed()
                 && message.authority().isStored()
                 && message.shownSlice().isEmpty()
-                && message.trace() == null;
+                && (message.trace() == null || !message.trace().isOnly());
     }
 
     private List<Taker> takers(Envelope message, DeliveryPlan plan, Importers importers) {
@@ -125,6 +137,10 @@ final class ImportRouter {
             copy.setUntrustedReply(true);
             copy.setSubject(taker.rewrite.rewrite(message.route()));
             copy.content().set(message.content());
+            copy.batch.set(message.batchMark());
+            if (message.trace() != null) {
+                copy.disableTraceHeader();
+            }
             // The reply subject of a republished message has the number by which the stream drops a repeat.
             boolean hidden = ManagementSubjects.isStreamReply(message.replySlice())
                     && RepublishReply.audienceOf(message.replySlice()) == null;

@@ -36,6 +36,9 @@ public final class LeaderRouter {
         /** Routes a message that a stream republishes, or returns false to leave it to ordinary routing. */
         boolean takeRepublished(Router router, Envelope message, Target stream);
 
+        /** Whether this router's thread has requests for the stream that a message by ordinary routing could pass. */
+        boolean hasOpenRequests(Router router, Target stream);
+
         /** Takes a leader's {@link AnswerBatch}. */
         void answered(RoutingAccount account, byte[] batch);
     }
@@ -65,11 +68,15 @@ public final class LeaderRouter {
         return stream != null
                 && message.authority().isStored()
                 && message.shownSlice().isEmpty()
-                && message.trace() == null
+                && (message.trace() == null || mayNumberTraced(message, stream))
                 && (!message.namesQueues()
                         || (!stream.usesQueue() && !message.queues().isRelayed())
                         || message.queues().contains(stream.queue()))
                 && resender().take(router, message, stream);
+    }
+
+    private static boolean mayNumberTraced(Envelope message, Target stream) {
+        return !message.trace().isOnly() && isPublish(message) && stream.takesNumberedBatches();
     }
 
     /** A message with a reply subject is repeated by the stream that republishes it. */
@@ -201,16 +208,16 @@ public final class LeaderRouter {
     public void toLocalLeader(Envelope message, StreamLeaders.Admitted admitted) {
         DeliveryPlan plan = plan(message);
         int receivers = 0;
-        if (Router.prepare(message, plan)) {
-            message.admitted = admitted;
-            try {
+        message.admitted = admitted;
+        try {
+            if (Router.prepare(message, plan)) {
                 receivers = deliver(message, plan.plain, true);
                 for (DeliveryPlan.Group group : plan.groups) {
                     receivers += deliver(message, group.here, true);
                 }
-            } finally {
-                message.admitted = null;
             }
+        } finally {
+            message.admitted = null;
         }
         admitted.routed(receivers > 0);
     }
@@ -282,10 +289,11 @@ public final class LeaderRouter {
 
     private boolean send(Envelope message, RemoteServer server, int place, byte[] mark) {
         ImportRouter.addMarks(message, server, place);
+        message.batch.addTo(message.choices(), place);
         if (mark != null) {
             message.choices().add(place, mark);
         }
-        return server.deliver(router.lane(), message, place);
+        return TraceSteps.toNode(router.lane(), message, server, place);
     }
 
     private DeliveryPlan plan(Envelope message) {

@@ -10,11 +10,13 @@ import io.penstock.broker.pull.InboxPulls;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Slice;
+import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Brings messages to their receivers. There is one for each lane; nothing is sent before the lane flushes. */
 public final class Router {
+    private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final Logger LOG = LoggerFactory.getLogger(Router.class);
 
     /** How often a message may be forwarded from account to account. */
@@ -109,6 +111,7 @@ public final class Router {
 
     /** Routes a message and returns the number of receivers. */
     public int route(Envelope message) {
+        message.batch.takeFrom(message.publisherSocket(), message.replySlice());
         if (message.authority() != Authority.COMMAND || !AuthorityRules.isPlain(message)) {
             return checkAndRoute(message, false);
         }
@@ -184,7 +187,7 @@ public final class Router {
         if (plan.moveMark != null) {
             markMove(message, plan);
         }
-        if (message.trace() != null && !message.isHidden()) {
+        if (message.trace() != null && !message.isHidden() && message.admitted == null) {
             TraceSteps.denied(message);
         }
         return true;
@@ -292,6 +295,7 @@ public final class Router {
             if (node.server().takesFrom(message.source())
                     && (wantsAll(node, message) || message.choices().length(i) > 0)) {
                 ImportRouter.addMarks(message, node.server(), i);
+                message.batch.addTo(message.choices(), i);
                 reached += TraceSteps.toNode(lane, message, node.server(), i) ? 1 : 0;
             }
         }
@@ -349,6 +353,12 @@ public final class Router {
                         && !message.account().isSystem());
     }
 
+    private static boolean isServedImport(Envelope message, SubscriptionEntry sub) {
+        return sub.isShadow()
+                && isStream(sub)
+                && ImportRouter.isServed(message, sub.original().account());
+    }
+
     private static boolean isStream(SubscriptionEntry sub) {
         return sub.target() instanceof SubscriptionTarget.Handler handler
                 && handler.function().isStream();
@@ -365,10 +375,16 @@ public final class Router {
         }
         try {
             copy.copy(message);
+            copy.admitted = message.admitted;
             SubscriptionTarget.Handler handler =
                     (SubscriptionTarget.Handler) hop.sub().target();
-            return TraceSteps.toHandler(copy, hop, handler) ? deliverToHandler(copy, hop, handler) : 0;
+            if (!TraceSteps.toHandler(copy, hop, handler)) {
+                return 0;
+            }
+            // The copy does not know which importers are served.
+            return isServedImport(message, hop.sub()) ? 1 : deliverToHandler(copy, hop, handler);
         } finally {
+            copy.admitted = null;
             end(copy);
         }
     }
@@ -382,7 +398,7 @@ public final class Router {
         if (!receiver.echoes() && receiver == message.connection() && !message.isForwarded()) {
             return 0;
         }
-        if (message.isNoResponders() && !receiver.request().noResponders()) {
+        if (isNoResponders(message) && !receiver.request().noResponders()) {
             return 0;
         }
         InboxGuard guard = sub.guard();
@@ -423,6 +439,14 @@ public final class Router {
             sub.original().remove();
         }
         return 1;
+    }
+
+    /** Whether it is a server's notice that nobody took a request. Known by its header, so that it crosses routes. */
+    private static boolean isNoResponders(Envelope message) {
+        return message.payloadLength() == 0
+                && message.content().headers().startsWith(NO_RESPONDERS)
+                && message.shownSlice().isEmpty()
+                && !(message.source() instanceof Origin.Client);
     }
 
     /** Counts a status for a pull request. Returns true if the client must not get it. */
@@ -476,9 +500,7 @@ public final class Router {
                 || hop.sub().claim(false) == Claim.REFUSED) {
             return 0;
         }
-        if (hop.sub().isShadow()
-                && target.function().isStream()
-                && ImportRouter.isServed(message, hop.sub().original().account())) {
+        if (isServedImport(message, hop.sub())) {
             return 1;
         }
         lane.spend(HANDLER_WORK);

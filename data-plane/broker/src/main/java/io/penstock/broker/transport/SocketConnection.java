@@ -30,6 +30,10 @@ public abstract class SocketConnection {
     public final LoopLane lane;
     public final OutboundQueue outbound;
     public final Backpressure backpressure;
+
+    /** Marks its messages once it has sent a fast batch, else 0. Owned by the loop. */
+    public int batchMark;
+
     private final Channel channel;
     private final ReadHolds holds;
     /** One for each lane; a slot is touched by its lane only. */

@@ -30,6 +30,7 @@ final class FastBatch {
     private final PublishReplies replies;
     private final String id;
     private final ArrayDeque<PublishCommand> queue = new ArrayDeque<>();
+    private final ArrayDeque<Runnable> afterQueued = new ArrayDeque<>(1);
 
     /** False before the first message and after the end; queued messages may then open a new batch with the same id. */
     private boolean open;
@@ -60,6 +61,19 @@ final class FastBatch {
     void take(PublishCommand command) {
         queue.add(command);
         advance();
+    }
+
+    boolean owns(PublishCommand command) {
+        return command.fast() != null && command.fast().id().equals(id);
+    }
+
+    boolean hasQueued() {
+        return !queue.isEmpty();
+    }
+
+    /** Runs this once the queue is empty. Only while it is not; the outcome of the write under way then empties it. */
+    void afterQueued(Runnable action) {
+        afterQueued.add(action);
     }
 
     /** Since when the batch has had nothing to do; {@code now} while it has. */
@@ -118,6 +132,9 @@ final class FastBatch {
             if (!open) {
                 batches.ended(id, this);
             }
+        }
+        while (queue.isEmpty() && !afterQueued.isEmpty()) {
+            afterQueued.remove().run();
         }
     }
 

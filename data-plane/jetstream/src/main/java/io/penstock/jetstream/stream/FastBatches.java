@@ -21,10 +21,12 @@ final class FastBatches {
 
     private final StreamWriter stream;
     private final GroupLoop loop;
+    private final BatchOrder order;
     private final Map<String, FastBatch> open = new LinkedHashMap<>();
     private GroupLoop.Timer timer;
 
-    FastBatches(StreamWriter stream, GroupLoop loop) {
+    FastBatches(StreamWriter stream, GroupLoop loop, BatchOrder order) {
+        this.order = order;
         this.stream = stream;
         this.loop = loop;
     }
@@ -34,7 +36,7 @@ final class FastBatches {
         return stream.group().options().batches();
     }
 
-    void take(PublishCommand command) {
+    void take(PublishCommand command, int mark) {
         String id = command.fast().id();
         boolean readable = command.fast().operation() != FastBatchPart.Operation.INVALID;
         FastBatch batch = readable ? open.get(id) : null;
@@ -49,6 +51,9 @@ final class FastBatches {
             batch = add(id);
         }
         batch.take(command);
+        if (mark != 0 && batch.hasQueued()) {
+            order.queued(mark, batch);
+        }
     }
 
     private FastBatch add(String id) {

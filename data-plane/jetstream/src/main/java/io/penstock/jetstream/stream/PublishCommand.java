@@ -84,6 +84,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     /** Null unless {@link Uploads} counts the message. */
     Uploads.Part uploadPart;
 
+    /** See {@link InboundMessage#batchMark}; 0 once it has had its turn in {@link BatchOrder}. */
+    int batchMark;
+
     /** The atomic batch it belongs to, or null. */
     private final BatchPart batch;
 
@@ -141,6 +144,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         this.subject = message.subject();
         this.reply = message.reply();
         this.moveMark = message.moveMark();
+        this.batchMark = message.batchMark();
         this.trace = message.headersLength() == 0 ? null : message.traceStream(stream.name());
         this.record = record;
         this.headersOffset = headersOffset;

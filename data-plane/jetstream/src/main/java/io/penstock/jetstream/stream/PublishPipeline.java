@@ -49,6 +49,7 @@ final class PublishPipeline {
     private final StreamQuota quota;
     private final OpenBatches batches;
     private final FastBatches fastBatches;
+    private final BatchOrder order = new BatchOrder();
     private final Consumer<PublishCommand> publish = this::publish;
 
     /** What the group before may have heard as well; null when there is no such group. */
@@ -80,7 +81,7 @@ final class PublishPipeline {
         this.loop = writer.group().loop();
         this.quota = new StreamQuota(writer, () -> gate == null ? 0 : gate.waitingBytes());
         this.batches = new OpenBatches(writer, loop);
-        this.fastBatches = new FastBatches(writer, loop);
+        this.fastBatches = new FastBatches(writer, loop, order);
         this.nameHash = BoundStreams.hash(writer.machine().config().name());
         if (writer.machine().features().schemas().exists()) {
             schemasChanged();
@@ -237,6 +238,9 @@ final class PublishPipeline {
 
     /** A command that the writer cannot put into the log yet also returns to this stage. */
     private Progress store(PublishCommand command) {
+        if (order.holds(command, ownership.moving())) {
+            return Progress.WAIT;
+        }
         if (arrival != null && command.takeWentAhead()) {
             arrival.storing(command);
         }
@@ -247,10 +251,12 @@ final class PublishPipeline {
             ownership.park(command);
             return Progress.WAIT;
         }
+        int mark = command.batchMark;
+        command.batchMark = 0;
         if (command.batch() != null) {
             batches.take(command);
         } else if (command.fast() != null) {
-            fastBatches.take(command);
+            fastBatches.take(command, mark);
         } else {
             publishAlone(command);
         }
@@ -524,7 +530,9 @@ final class PublishPipeline {
     }
 
     private void afterChecked(Runnable action) {
-        quota.afterWaiting(() -> writer.group().afterPending(writer.account().name(), action));
+        Runnable afterLogged =
+                () -> writer.group().afterPending(writer.account().name(), action);
+        quota.afterWaiting(ownership.moving() ? afterLogged : () -> order.afterHeld(afterLogged));
     }
 
     /** Messages that wait to be stored. */

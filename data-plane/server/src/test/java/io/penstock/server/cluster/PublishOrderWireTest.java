@@ -8,12 +8,14 @@ import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.penstock.server.TestingClient;
 import io.penstock.server.TestingProcessCluster;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +41,9 @@ class PublishOrderWireTest {
         nodes.accounts("""
                 accounts {
                   $SYS { users: [ { user: sys, password: sys } ] }
-                  A { jetstream: enabled, users: [ { user: a, password: a } ], exports: [ { service: "ALONE" } ] }
+                  A { jetstream: enabled, users: [ { user: a, password: a } ], exports: [ { service: "ALONE" } ]
+                    imports: [ { stream: { account: C, subject: "FLOOD" } } ] }
+                  C { users: [ { user: c, password: c } ], exports: [ { stream: "FLOOD" } ] }
                   B { users: [ { user: b, password: b } ], imports: [ { service: { account: A, subject: "ALONE" } } ] }
                 }
                 no_auth_user: a
@@ -131,6 +135,46 @@ class PublishOrderWireTest {
             }
         } finally {
             clients.forEach(TestingClient::close);
+        }
+    }
+
+    @Test
+    void importedPublishesKeepTheirOrderWhenTheLeaderDiesAndMemoryIsShort() throws Exception {
+        int leader = create("FLOOD", 3);
+        try (TestingClient exporter = connect(leader + 1, "c");
+                TestingClient owner = connect(leader + 1, "a")) {
+            AtomicInteger sent = new AtomicInteger();
+            Runnable publish = () -> exporter.nats()
+                    .publish(
+                            "FLOOD",
+                            ByteBuffer.allocate(32 << 10)
+                                    .putInt(sent.incrementAndGet())
+                                    .array());
+            nodes.node(leader).signal("STOP");
+            publish.run();
+            exporter.nats().flush(TestingClient.PATIENCE);
+            nodes.kill(leader);
+            for (int i = 0; i < 2_000; i++) {
+                publish.run();
+                TimeUnit.MILLISECONDS.sleep(i < 1_000 ? 0 : 3); // tidy: allowed, paces the load
+            }
+            exporter.nats().flush(TestingClient.PATIENCE);
+            nodes.awaitLeader((leader + 1) % 3, "FLOOD");
+
+            long count =
+                    owner.require("STREAM.INFO.FLOOD", "").at("/state/last_seq").asLong();
+            List<Integer> stored = new ArrayList<>();
+            for (long sequence = 1; sequence <= count; sequence++) {
+                byte[] data = owner.nats()
+                        .jetStreamManagement()
+                        .getMessage("FLOOD", sequence)
+                        .getData();
+                stored.add(ByteBuffer.wrap(data).getInt());
+            }
+            assertThat(stored).startsWith(1).isSorted().doesNotHaveDuplicates();
+        } finally {
+            nodes.start(leader);
+            nodes.awaitReady();
         }
     }
 

@@ -204,6 +204,71 @@ class ResendsWireTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, a, MIXED1", "3, a, MIXED3", "3, b, out.mixed"})
+    void publishesKeepTheirPlaceInAFastBatchOfTheirConnection(int replicas, String user, String subject)
+            throws Exception {
+        String stream = user.equals("a") ? subject : "MIXED";
+        try (TestingClient owner = connect(0, "a")) {
+            owner.stream(
+                    stream,
+                    "'num_replicas':%d,'allow_batched':true,'subjects':['%s']"
+                            .formatted(replicas, user.equals("a") ? subject : "from." + subject));
+            nodes.awaitWhole(0, stream, replicas);
+            for (int node = 0; node < 3; node++) {
+                try (TestingClient client = connect(node, user);
+                        TestingClient exporter = connect(node, "b")) {
+                    awaitImport(exporter, owner);
+                    for (int n = 1, sequence = 0; n <= 202; n++) {
+                        String reply = n % 101 == 0
+                                ? null
+                                : "_INBOX.f.b%d.100.fail.%d.%d.$FI".formatted(node, ++sequence, n == 1 ? 0 : 1);
+                        client.nats().publish(subject, reply, bytes("" + (202 * node + n)));
+                    }
+                    owner.awaitMessages(stream, 202L * (node + 1));
+                }
+            }
+
+            assertStored(owner, stream, 606);
+        }
+    }
+
+    @Test
+    void tracedPublishesKeepTheirPlaceWhenTheLeaderDies() throws Exception {
+        int leader = create("TRACED", "'subjects':['traced']");
+        Headers traced = new Headers().put("Nats-Trace-Dest", "events");
+        try (TestingClient client = connect(leader + 1, "a")) {
+            killDuring(leader, 100, n -> client.nats().publish("traced", n % 2 == 0 ? traced : null, bytes("" + n)));
+            assertStored(client, "TRACED", 100);
+
+            nodes.awaitWhole(0, "TRACED", 3);
+            for (int node = 0; node < 3; node++) {
+                try (TestingClient tracer = connect(node, "a")) {
+                    Subscription events = tracer.nats().subscribe("events." + node);
+                    for (int other = 0; other < 3; other++) {
+                        try (TestingClient asker = connect(other, "a")) {
+                            TestingSites.settle(tracer.nats(), asker.nats());
+                        }
+                    }
+                    tracer.nats().publish("traced", new Headers().put("Nats-Trace-Dest", "events." + node), bytes(""));
+                    String event;
+                    do {
+                        event = TestingClient.text(events.nextMessage(ANSWER));
+                    } while (!event.contains("\"stream\":\"TRACED\""));
+                    assertThat(event).doesNotContain("error");
+                }
+            }
+            for (int sequence : List.of(40, 101, 102, 103)) {
+                assertThat(client.nats()
+                                .jetStreamManagement()
+                                .getMessage("TRACED", sequence)
+                                .getHeaders()
+                                .get("Nats-Trace-Dest"))
+                        .containsExactly("trace disabled");
+            }
+        }
+    }
+
     @Test
     void connectionsThatFollowEachOtherKeepTheirOrder() throws Exception {
         int leader = create("TURNS", "'storage':'file'");
@@ -265,7 +330,11 @@ class ResendsWireTest {
             Subscription plain = importer.nats().subscribe("from.out.killed");
             awaitImport(exporter, importer);
 
-            killDuring(leader, 200, n -> exporter.nats().publish("out.killed", bytes("" + n)));
+            Headers traced = new Headers().put("Nats-Trace-Dest", "events");
+            killDuring(
+                    leader,
+                    200,
+                    n -> exporter.nats().publish("out.killed", n > 21 && n % 2 == 0 ? traced : null, bytes("" + n)));
 
             assertStored(importer, "IMPORT", 200);
             awaitImport(exporter, importer);

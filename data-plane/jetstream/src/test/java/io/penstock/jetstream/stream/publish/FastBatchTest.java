@@ -50,6 +50,26 @@ class FastBatchTest {
     }
 
     @Test
+    void holdsOnlyThePublishesOfTheBatchsConnection() {
+        node.start().createStream("S", ALLOWED);
+        node.send("S", reply("a", 1, 0), "a1", "Batcher", "1");
+        node.send("S", reply("a", 2, 1), "a2", "Batcher", "1");
+        node.send("S", null, "plain", "Batcher", "1");
+        node.send("S", reply("a", 3, 1), "a3", "Batcher", "1");
+        node.send("S", reply("b", 1, 0), "b1", "Batcher", "1");
+        node.send("S", reply("a", 4, 1), "refused", "Batcher", "1", "Nats-Expected-Last-Sequence", "99");
+        node.send("S", reply("a", 5, 1), "a5", "Batcher", "1");
+        node.send("S", null, "last", "Batcher", "1");
+        node.send("S", null, "other");
+        node.send("S", null, "other batcher", "Batcher", "2");
+
+        assertThat(node.api("STREAM.INFO.S", "").at("/state/last_seq").asInt()).isEqualTo(8);
+        assertThat(node.payloads("S"))
+                .containsExactly("a1", "other", "other batcher", "a2", "plain", "a3", "b1", "last");
+        assertThat(node.stream("S").waiting()).isZero();
+    }
+
+    @Test
     void forgetsABatchThatIsIdleOrNoLongerAllowed() {
         node.start().createStream("S", ALLOWED);
         send("S", "b", 1, 0);
@@ -93,6 +113,36 @@ class FastBatchTest {
         assertThat(error(send("S", "b", 1, 0))).isEqualTo(10211);
         node.loop.advance(11 * SECOND);
         assertThat(error(send("S", "b", 1, 0))).isZero();
+    }
+
+    /** Odd seeds lose the leader, even ones move the stream, while publishes are held. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void heldPublishesKeepTheirOrderWhenTheirBatchIsInterrupted(long seed) {
+        TestingMembers cluster = new TestingMembers(seed, 3, 3, "").withSoloStreams();
+        cluster.awaitGroups(3);
+        cluster.create("S", 3, ALLOWED);
+        String leader = cluster.info("S").at("/cluster/leader").asText();
+        byte[] headers = TestingSimNode.headers("Batcher", "1");
+        for (int i = 1, sequence = 0; i <= 1_000; i++) {
+            String reply = i % 5 == 0 ? "i.plain" : reply("b", ++sequence, i == 1 ? 0 : 1);
+            cluster.client.publish("S.a", reply, headers, Integer.toString(i).getBytes(StandardCharsets.UTF_8));
+            cluster.nodes.run(i % 20 == 0 ? SECOND / 20 : 0);
+            if (i == 219 && seed % 2 == 1) {
+                cluster.crash(leader, true);
+            } else if (i == 219) {
+                cluster.update("S", 1, "S.>", ALLOWED);
+            }
+        }
+        cluster.nodes.run(5 * SECOND);
+
+        List<Integer> stored = new ArrayList<>();
+        for (long seq = cluster.info("S").at("/state/last_seq").asLong(); seq > 0; seq--) {
+            JsonNode message = cluster.api("STREAM.MSG.GET.S", "{\"seq\":" + seq + "}");
+            byte[] data = Base64.getDecoder().decode(message.at("/message/data").asText());
+            stored.addFirst(Integer.valueOf(new String(data, StandardCharsets.UTF_8)));
+        }
+        assertThat(stored).hasSizeGreaterThan(150).isSorted().doesNotHaveDuplicates();
     }
 
     /** Odd seeds lose the leader in the middle of the batch, even ones move the stream to another group. */
