@@ -64,7 +64,9 @@ public final class StreamDirectory {
     private synchronized void count(Entry entry, int sign) {
         long reserved = sign * entry.config().reservedBytes();
         size += sign;
-        if (entry.config().mirror() != null && entry.config().mirrorDirect()) {
+        if (entry.config().mirror() != null
+                && entry.config().mirror().external() == null
+                && entry.config().mirrorDirect()) {
             countMirror(entry.config(), sign > 0);
         }
         BiConsumer<String, String> change = sign > 0 ? subjects::add : subjects::remove;

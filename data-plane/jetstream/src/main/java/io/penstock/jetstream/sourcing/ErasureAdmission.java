@@ -14,6 +14,7 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Decides on a stream's leader which {@link Erasures} it may forget, and whether it has room for another. On the loop. */
 public final class ErasureAdmission {
@@ -30,9 +31,14 @@ public final class ErasureAdmission {
             return new DeleteRecord(sequence, true, 0);
         }
         RemovalLogs logs = Cut.removalsOf(stream.machine());
-        List<String> names = Failover.names(stream.machine().config());
-        String slowest = new StreamLookup(stream.group(), stream.account())
-                .all()
+        StreamLookup streams = new StreamLookup(stream.group(), stream.account());
+        StreamConfig config = stream.machine().config();
+        // A standby remembers only the erasures that its origin does, so its mirrors count too.
+        List<String> names = Stream.concat(
+                        Failover.names(config).stream(),
+                        standbysOf(config, streams).filter(standby -> !logs.hasStopped(standby)))
+                .toList();
+        String slowest = streams.all()
                 .filter(other -> !other.name().equals(stream.name()) && followsErasures(other, names))
                 .map(StreamConfig::name)
                 .min(Comparator.comparingLong(logs::confirmedErasures))
@@ -43,6 +49,13 @@ public final class ErasureAdmission {
                     + " erasures behind; let it catch up, delete it for good, or delete the message with no_erase");
         }
         return new DeleteRecord(sequence, true, confirmed);
+    }
+
+    private static Stream<String> standbysOf(StreamConfig origin, StreamLookup streams) {
+        List<String> names = Failover.names(origin);
+        return streams.all()
+                .filter(other -> StreamRole.of(other).isStandby() && followsErasures(other, names))
+                .map(StreamConfig::name);
     }
 
     /** A replaced origin counts, because it returns as a standby. */

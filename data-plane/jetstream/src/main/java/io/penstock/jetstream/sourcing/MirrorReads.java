@@ -13,7 +13,8 @@ import java.util.Map;
 
 /**
  * Lets a mirror with {@code mirror_direct} answer direct gets in its origin's name, in a cluster or region. While a stream of that name
- * answers, the mirror does not: it is no nearer, and its answers may be older. Owned by the loop.
+ * answers, the mirror does not: it is no nearer, and its answers may be older. The mirror of an external origin never does,
+ * because it does not hear of removals. Owned by the loop.
  */
 public final class MirrorReads {
     /** Stands for {@code GET} in a request that a mirror is to answer. No client can send it, because it has a space. */
@@ -48,6 +49,7 @@ public final class MirrorReads {
         Progress link = links == null ? null : links.peekMirror();
         return link != null
                 && mirror.machine().config().mirrorDirect()
+                && mirror.machine().config().mirror().external() == null
                 && !MirrorRemovals.keepsRemoved(mirror.machine())
                 && (link.lag() <= MAX_LAG
                         || (links.feed() != null && links.feed().keepsUp()))
@@ -56,14 +58,12 @@ public final class MirrorReads {
 
     /**
      * Whether a mirror that {@link #answers} may lack what its origin acknowledged at this moment of the steady clock. The
-     * mirror of an external origin is exempt, because it takes all gets, also while the origin is well. So is that of a
-     * deleted origin, which has nothing newer.
+     * mirror of a deleted origin is exempt, because that has nothing newer.
      */
     public static boolean mayLack(StreamLeader mirror, long ackedAt) {
         Progress link = mirror.feature(SourceLinks.class).peekMirror();
         StreamSource origin = mirror.machine().config().mirror();
-        return origin.external() == null
-                && new StreamLookup(mirror.group(), mirror.account()).exists(origin.name())
+        return new StreamLookup(mirror.group(), mirror.account()).exists(origin.name())
                 && link.completeAtSteady() < ackedAt + TRANSIT_NANOS;
     }
 
@@ -82,8 +82,7 @@ public final class MirrorReads {
     private boolean originAnswers() {
         Progress link = stream.feature(SourceLinks.class).peekMirror();
         StreamSource origin = stream.machine().config().mirror();
-        return new StreamLookup(stream.group(), stream.account()).exists(origin.name())
-                && (origin.external() != null || !link.unreachable());
+        return new StreamLookup(stream.group(), stream.account()).exists(origin.name()) && !link.unreachable();
     }
 
     /**
@@ -93,8 +92,7 @@ public final class MirrorReads {
     private boolean lacksPart() {
         StreamConfig config = stream.machine().config();
         StreamSource from = config.mirror();
-        StreamConfig origin =
-                from.external() == null ? new StreamLookup(stream.group(), stream.account()).config(from.name()) : null;
+        StreamConfig origin = new StreamLookup(stream.group(), stream.account()).config(from.name());
         return origin != null
                 && (!from.filterSubject().isEmpty()
                         || !from.subjectTransforms().isEmpty()

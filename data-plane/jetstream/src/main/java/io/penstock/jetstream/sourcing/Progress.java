@@ -15,4 +15,8 @@ public record Progress(
     boolean unreachable() {
         return !connected && stall != null && stall.reason() == Stall.Reason.ORIGIN_UNREACHABLE;
     }
+
+    boolean originRecreated() {
+        return !connected && stall != null && stall.reason() == Stall.Reason.ORIGIN_RECREATED;
+    }
 }

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * Tells the mirrors of the account what a stream has removed. A new feed begins with the deletions that the stream has
@@ -51,6 +52,11 @@ public final class RemovalFeeds implements StreamFeature {
         long confirmed;
         long usedAt;
         String consumer = "";
+
+        /** On a standby: how many of its origin's erasures the mirror was told, and how many it has confirmed. */
+        long toldOfOrigin;
+
+        long confirmedOfOrigin;
 
         Feed(long id, long since, RemovalLog log) {
             this.id = id;
@@ -119,6 +125,7 @@ public final class RemovalFeeds implements StreamFeature {
         } else if (request.offset() > feed.confirmed) {
             feed.log.confirm((int) (request.offset() - feed.confirmed));
             feed.confirmed = request.offset();
+            feed.confirmedOfOrigin = feed.toldOfOrigin;
         }
         feed.usedAt = stream.group().loop().steady();
         nameConsumer(feed, request.consumer());
@@ -128,6 +135,9 @@ public final class RemovalFeeds implements StreamFeature {
         }
         boolean scanning = feed.log.length() >= PAGE_BYTES || feed.log.scan(machine.store());
         byte[] page = feed.log.page(PAGE_BYTES);
+        if (page.length > 0 && page.length == feed.log.length()) {
+            feed.toldOfOrigin = erasuresOfOrigin().count();
+        }
         return new RemovalRequest.Answer(
                 feed.id,
                 feed.since,
@@ -135,6 +145,29 @@ public final class RemovalFeeds implements StreamFeature {
                 request.followed(machine.config()),
                 scanning || page.length < feed.log.length(),
                 page);
+    }
+
+    /** How many of its origin's erasures each mirror of a standby has applied. The origin keeps the others. */
+    public static Map<String, Long> confirmedOfOrigin(StreamLeader standby) {
+        RemovalFeeds feeds = standby.feature(RemovalFeeds.class);
+        if (feeds == null || feeds.byMirror.isEmpty()) {
+            return Map.of();
+        }
+        long all = feeds.erasuresOfOrigin().count();
+        Map<String, Long> byName = new TreeMap<>();
+        feeds.byMirror.forEach((mirror, feed) ->
+                byName.put(mirror, feed.log.isEmpty() && !feed.log.overflown() ? all : feed.confirmedOfOrigin));
+        return byName;
+    }
+
+    /** Those of a standby's last cut. Other streams have none. */
+    private Erasures erasuresOfOrigin() {
+        Erasures erasures = new Erasures();
+        byte[] encoded = machine.features().standby().dormant(StateKind.ERASURES.name());
+        if (encoded != null) {
+            erasures.decode(new ByteReader(encoded));
+        }
+        return erasures;
     }
 
     private boolean mustRecordDeletions() {
@@ -161,12 +194,7 @@ public final class RemovalFeeds implements StreamFeature {
     private Feed open(RemovalRequest request, StreamState state) {
         RemovalLog log = Cut.removalsOf(machine)
                 .openForMirror(request.mirror(), request.content(), state.lastSequence(), unproven(machine));
-        byte[] ofOrigin = machine.features().standby().dormant(StateKind.ERASURES.name());
-        if (ofOrigin != null) {
-            Erasures erasures = new Erasures();
-            erasures.decode(new ByteReader(ofOrigin));
-            erasures.replay(log);
-        }
+        erasuresOfOrigin().replay(log);
         machine.features().deletions().replay(0, log);
         long since = machine.isVolatile()
                 ? stream.identitySince()

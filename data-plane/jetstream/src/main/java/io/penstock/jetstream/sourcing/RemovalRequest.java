@@ -39,14 +39,17 @@ record RemovalRequest(
         ERASURES,
         ALL,
         /** All, for a mirror that is a bucket. */
-        BUCKET
+        BUCKET,
+        /** See {@link StoppedMirror}. */
+        NONE
     }
 
     RemovalLog.Content content() {
-        if (scope == Scope.ERASURES) {
-            return RemovalLog.Content.ERASURES;
-        }
-        return renames ? RemovalLog.Content.ALL_BY_SEQUENCE : RemovalLog.Content.ALL;
+        return switch (scope) {
+            case NONE -> RemovalLog.Content.NONE;
+            case ERASURES -> RemovalLog.Content.ERASURES;
+            case ALL, BUCKET -> renames ? RemovalLog.Content.ALL_BY_SEQUENCE : RemovalLog.Content.ALL;
+        };
     }
 
     /**

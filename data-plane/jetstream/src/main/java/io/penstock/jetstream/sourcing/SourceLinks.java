@@ -29,6 +29,7 @@ public final class SourceLinks implements StreamFeature {
     private final BufferBudget budget;
     private final WriteWindow window = new WriteWindow();
     private final MirrorReads reads;
+    private final StoppedMirror stopped;
     private final Map<String, SourceLink> links = new LinkedHashMap<>();
 
     /** The links that wait for their turn to connect. */
@@ -55,6 +56,7 @@ public final class SourceLinks implements StreamFeature {
         this.stream = stream;
         this.budget = new BufferBudget(stream.account());
         this.reads = new MirrorReads(stream);
+        this.stopped = new StoppedMirror(stream);
     }
 
     @Override
@@ -69,6 +71,7 @@ public final class SourceLinks implements StreamFeature {
         connecting.clear();
         followRemovals();
         reads.stop();
+        stopped.close();
         if (timer != null) {
             timer.cancel();
             timer = null;
@@ -159,6 +162,7 @@ public final class SourceLinks implements StreamFeature {
             schedules.tick();
         }
         reads.update();
+        stopped.tick(peekMirror());
     }
 
     private void connect() {
@@ -222,7 +226,7 @@ public final class SourceLinks implements StreamFeature {
         return StreamLookup.copies(stream.machine().config()) ? stream.feature(MirrorFeed.class) : null;
     }
 
-    /** For direct gets; null unless a mirror is at work. */
+    /** Null unless a mirror is at work. */
     Progress peekMirror() {
         SourceLink link = links.get(Source.MIRROR_KEY);
         return link == null ? progress(Source.MIRROR_KEY) : link.peek();

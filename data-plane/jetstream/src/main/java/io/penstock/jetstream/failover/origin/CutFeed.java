@@ -108,6 +108,7 @@ final class CutFeed {
             base = offered.cut;
             removals.confirm(offered.removalBytes);
         }
+        removals.confirmForMirrors(request.erasures());
         withdraw();
         if (mustRecordDeletions()) {
             stream.write(CutRecord.recordDeletions(stream.id()), 0, Waiter.NOBODY);

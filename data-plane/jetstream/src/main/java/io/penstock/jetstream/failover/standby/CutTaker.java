@@ -12,6 +12,7 @@ import io.penstock.jetstream.failover.wire.Provenance;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.sourcing.Progress;
+import io.penstock.jetstream.sourcing.RemovalFeeds;
 import io.penstock.jetstream.sourcing.SourceLinks;
 import io.penstock.jetstream.sourcing.Stall;
 import io.penstock.jetstream.state.Cut;
@@ -128,7 +129,8 @@ final class CutTaker {
                 urgency != Urgency.NONE,
                 state.config() == null ? CutRequest.UNKNOWN : state.seen(StateKind.DELETIONS),
                 // Jobs also pass through an origin before its standby's first cut.
-                state.cut().id() == 0 ? 0 : state.seen(StateKind.RECEIVERS));
+                state.cut().id() == 0 ? 0 : state.seen(StateKind.RECEIVERS),
+                RemovalFeeds.confirmedOfOrigin(stream));
         Asked asked = new Asked(round, urgency, request, loop.now());
         round.ask(FailoverRequests.cut(request), ANSWER_NANOS, answer -> answered(asked, answer));
     }

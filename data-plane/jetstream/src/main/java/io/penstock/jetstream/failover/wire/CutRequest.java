@@ -3,6 +3,8 @@ package io.penstock.jetstream.failover.wire;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A standby asks its origin for the next cut.
@@ -14,6 +16,8 @@ import io.penstock.protocol.binary.ByteWriter;
  * @param urgent whether the cut must follow all that the origin has begun to write, and must not wait for a change
  * @param deletions how many deletions the origin had recorded at the standby's last cut
  * @param receivers the same for its hand-overs
+ * @param erasures how many of the origin's erasures each mirror of the standby has applied. An earlier release neither sends nor
+ *     reads them
  */
 public record CutRequest(
         String standby,
@@ -24,7 +28,8 @@ public record CutRequest(
         boolean allConsumers,
         boolean urgent,
         long deletions,
-        long receivers) {
+        long receivers,
+        Map<String, Long> erasures) {
     /** The deletions of a standby that has no cut yet. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
@@ -38,7 +43,9 @@ public record CutRequest(
 
     ByteWriter write(ByteWriter out) {
         out.text(standby).int64(session).int64(cut).varint(last).varint(lastId);
-        return out.bool(allConsumers).bool(urgent).varint(deletions).varint(receivers);
+        out.bool(allConsumers).bool(urgent).varint(deletions).varint(receivers).varint(erasures.size());
+        erasures.forEach((mirror, count) -> out.text(mirror).varint(count));
+        return out;
     }
 
     public static CutRequest read(ByteReader in) {
@@ -51,6 +58,15 @@ public record CutRequest(
                 in.bool(),
                 in.bool(),
                 in.varint(),
-                in.varint());
+                in.varint(),
+                readErasures(in));
+    }
+
+    private static Map<String, Long> readErasures(ByteReader in) {
+        Map<String, Long> erasures = new TreeMap<>();
+        for (long left = in.hasMore() ? in.varint() : 0; left > 0; left--) {
+            erasures.put(in.text(), in.varint());
+        }
+        return erasures;
     }
 }

@@ -6,6 +6,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StreamStore;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Map;
 import java.util.NavigableMap;
 
 /**
@@ -22,9 +23,12 @@ public final class RemovalLog {
     private static final int LOOKUP_COST = 16;
 
     private static final int RANGE_BYTES = 72;
+    private static final int MIRROR_BYTES = 360;
 
     /** Which removals a log has. */
     public enum Content {
+        /** The reader has stopped for good, so nothing waits for it. */
+        NONE,
         ERASURES,
         ALL,
         /** All, but the gaps that a removal by subject has left stand for it. The reader's subjects are other ones. */
@@ -64,6 +68,9 @@ public final class RemovalLog {
     private int offeredBytes;
     private long confirmedErasures;
 
+    /** How many erasures each of the standby's own mirrors has confirmed to it. */
+    private Map<String, Long> ofMirrors = Map.of();
+
     /** A standby's log. */
     RemovalLog(long horizon, Erasures erasures) {
         this.horizon = horizon;
@@ -76,12 +83,13 @@ public final class RemovalLog {
 
     /** A mirror's log. */
     RemovalLog(Content content, long last, NavigableMap<Long, Long> unproven, Erasures erasures) {
-        this.horizon = Long.MAX_VALUE;
-        this.scanEnd = content == Content.ERASURES ? 0 : last;
+        boolean scans = content != Content.NONE && content != Content.ERASURES;
+        this.horizon = content == Content.NONE ? 0 : Long.MAX_VALUE;
+        this.scanEnd = scans ? last : 0;
         this.content = content;
         this.erasures = erasures;
         this.forMirror = true;
-        this.unproven = content == Content.ERASURES ? Collections.emptyNavigableMap() : unproven;
+        this.unproven = scans ? unproven : Collections.emptyNavigableMap();
     }
 
     /** Notes a purge without a filter, which only a standby takes for the work of limits. */
@@ -214,7 +222,20 @@ public final class RemovalLog {
     }
 
     long confirmedErasures() {
-        return confirmedErasures;
+        return hasStopped() ? erasures.count() : confirmedErasures;
+    }
+
+    boolean hasStopped() {
+        return content == Content.NONE;
+    }
+
+    /** Notes a standby's report of the erasures that its mirrors have confirmed. */
+    public void confirmForMirrors(Map<String, Long> byName) {
+        ofMirrors = byName;
+    }
+
+    long confirmedErasuresOf(String mirror) {
+        return ofMirrors.getOrDefault(mirror, 0L);
     }
 
     public boolean isEmpty() {
@@ -227,6 +248,6 @@ public final class RemovalLog {
     }
 
     public long memoryBytes() {
-        return entries.array().length + (long) RANGE_BYTES * unproven.size();
+        return entries.array().length + (long) RANGE_BYTES * unproven.size() + (long) MIRROR_BYTES * ofMirrors.size();
     }
 }

@@ -54,10 +54,22 @@ public final class RemovalLogs {
         return logs.isEmpty();
     }
 
-    /** How many {@link Erasures} a standby or mirror is known to have applied. */
+    /** How many {@link Erasures} a standby, a mirror or a standby's mirror is known to have applied. */
     public long confirmedErasures(String reader) {
         RemovalLog log = byReader.get(reader);
-        return log == null ? 0 : log.confirmedErasures();
+        if (log != null) {
+            return log.confirmedErasures();
+        }
+        return logs.stream()
+                .mapToLong(standby -> standby.confirmedErasuresOf(reader))
+                .max()
+                .orElse(0);
+    }
+
+    /** Whether a standby or mirror has said that it cannot follow this stream. */
+    public boolean hasStopped(String reader) {
+        RemovalLog log = byReader.get(reader);
+        return log != null && log.hasStopped();
     }
 
     /** @param lines null to add none any more */
