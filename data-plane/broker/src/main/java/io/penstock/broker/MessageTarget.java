@@ -15,6 +15,11 @@ public interface MessageTarget {
         return false;
     }
 
+    /** Whether it carries a message into this other account under the same subject. */
+    default boolean carries(String subject, Account to) {
+        return false;
+    }
+
     /** Whether it stores messages in a stream. */
     default boolean isStream() {
         return false;

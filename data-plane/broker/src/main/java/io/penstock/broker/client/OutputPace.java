@@ -12,14 +12,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** One connection's end of a {@link WorkerLink}: keeps the probes until the output is short. Owned by the connection's loop. */
+/**
+ * One connection's end of a {@link WorkerLink}: keeps a probe until the output is short, or until the socket has taken
+ * what came before it. Owned by the connection's loop.
+ */
 final class OutputPace {
     /** Further probes are dropped. A leader repeats one that gets no answer. */
     private static final int MAX_PROBES = 256;
 
     private record Scope(RoutingAccount account, String names) {}
 
-    private record Kept(RoutingAccount account, LinkProbe probe, boolean mayStop) {
+    /** @param place the progress of the output at which all that came before the probe is written */
+    private record Kept(RoutingAccount account, LinkProbe probe, boolean mayStop, long place) {
         void answer(LinkAnswer answer) {
             InternalClient client = account.internalClient(ConnectionKind.ACCOUNT);
             answer.send(client, probe);
@@ -51,7 +55,11 @@ final class OutputPace {
         if (connection.isClosing() || (probes.size() >= MAX_PROBES && !probes.containsKey(scope))) {
             return;
         }
-        Kept kept = new Kept(account, probe, mayStop);
+        Kept earlier = probes.get(scope);
+        long place = earlier != null && earlier.probe.mark() == probe.mark()
+                ? earlier.place
+                : connection.outbound.progress() + connection.pendingBytes();
+        Kept kept = new Kept(account, probe, mayStop, place);
         probes.put(scope, kept);
         if (mayStop && connection.pendingBytes() > link.window()) {
             kept.answer(new LinkAnswer.Full(link.id()));
@@ -61,10 +69,14 @@ final class OutputPace {
     }
 
     private void answerAll() {
+        answerUpTo(Long.MAX_VALUE);
+    }
+
+    private void answerUpTo(long progress) {
         if (!probes.isEmpty()) {
             LinkAnswer room = new LinkAnswer.Room(link.dividedBy(probes.size()));
-            probes.values().forEach(kept -> kept.answer(room));
-            probes.clear();
+            probes.values().stream().filter(kept -> kept.place <= progress).forEach(kept -> kept.answer(room));
+            probes.values().removeIf(kept -> kept.place <= progress);
         }
     }
 
@@ -79,6 +91,8 @@ final class OutputPace {
     private void remind() {
         reminding = false;
         if (!connection.isClosing()) {
+            // Other traffic can keep the output long for good.
+            answerUpTo(connection.outbound.progress());
             probes.values()
                     .forEach(kept ->
                             kept.answer(kept.mayStop ? new LinkAnswer.Full(link.id()) : new LinkAnswer.Waiting()));

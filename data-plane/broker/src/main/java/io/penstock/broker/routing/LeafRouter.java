@@ -78,6 +78,7 @@ final class LeafRouter {
     private static boolean takes(LeafPlan.Link link, Envelope message) {
         // Each node of a spoke has a link of its own, which the publisher's node has served.
         return !message.isHidden()
+                && !LinkProbes.isAnswer(message)
                 && !link.endpoint().isClosed()
                 && (link.subject() == null || AuthorityRules.maySend(message, link.subject()))
                 && !(message.isRemote() && link.endpoint().isSpoke())

@@ -7,7 +7,9 @@ import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.LinkAnswer;
 import io.penstock.broker.internal.LinkProbe;
 import io.penstock.broker.internal.WorkerLink;
+import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.sharing.HeaderBlock;
+import java.util.Arrays;
 
 /**
  * A router's part in a {@link WorkerLink}. A probe follows the deliveries, and ends where they leave the cluster. A service import
@@ -25,18 +27,19 @@ final class LinkProbes {
         this.router = router;
     }
 
-    /** Names the sender's link in a pull whose deliveries return to it, and removes any link that it named itself. */
+    /** Names the sender's link in a pull whose deliveries return to it. Removes any link or answer that the sender wrote itself. */
     void mark(Envelope message) {
-        if (message.replySlice().isEmpty()
-                || (message.connection() == null && !message.isForwarded())
-                || !AuthorityRules.isPull(message)) {
+        if (message.connection() == null && !message.isForwarded()) {
             return;
         }
-        if (message.connection() instanceof LinkEnd sender
+        boolean pull = !message.replySlice().isEmpty() && AuthorityRules.isPull(message);
+        if (pull
+                && message.connection() instanceof LinkEnd sender
                 && message.account().jetStream() != null
                 && getsReplies(sender, router.first())) {
             message.content().setHeaders(sender.withLink(message.headers()));
-        } else if (message.headersLength() > 0) {
+        } else if (message.headersLength() > 0
+                && (pull || message.subjectSlice().startsWith(ANSWER))) {
             message.content().setHeaders(HeaderBlock.with(message.headers(), WorkerLink.HEADER, null));
         }
     }
@@ -57,12 +60,19 @@ final class LinkProbes {
         return message.replySlice().startsWith(ANSWER) && message.authority() == Authority.REPLY && message.isProbe();
     }
 
-    /** Keeps a probe from a client. Returns false for any other message. */
+    /** Whether a node answers a probe with it. */
+    static boolean isAnswer(Envelope message) {
+        return message.subjectSlice().startsWith(ANSWER)
+                && message.connection() == null
+                && LinkProbe.parse(message.route()) != null;
+    }
+
+    /** Keeps a probe or its answer from a client. Returns false for any other message. */
     boolean take(Envelope message, SubscriptionEntry sub, ClientEndpoint client) {
         if (!isProbe(message)) {
-            return false;
+            return isAnswer(message);
         }
-        pass(message, client, isExact(message, sub), sub.isImport(), sub.queue() != null);
+        pass(message, client, isExact(message, sub));
         return true;
     }
 
@@ -76,7 +86,7 @@ final class LinkProbes {
         for (SubscriptionEntry sub : message.account().graph().plainMatches(message.route())) {
             exact |= link.equals(sub.connection()) && isExact(message, sub);
         }
-        pass(message, link, exact, !message.account().equals(link.account()), member);
+        pass(message, link, exact);
     }
 
     /** Keeps a probe from a function of the server, unless that leads to a requester. Returns false for any other message. */
@@ -96,15 +106,25 @@ final class LinkProbes {
         return sub.pattern().equals(message.route());
     }
 
-    /** Only a receiver that could stop a push consumer anyway, by keeping its messages unacknowledged, may stop it. */
-    private void pass(Envelope message, LinkEnd receiver, boolean exact, boolean imported, boolean member) {
+    private void pass(Envelope message, LinkEnd receiver, boolean exact) {
         LinkProbe probe = LinkProbe.parse(message.reply());
         if (probe.isOfPush() ? exact : probe.link() == receiver.linkId()) {
-            boolean mayStop = probe.isOfPush()
-                    && (imported
-                            ? member
-                            : receiver.permissions().canPublish("$JS.ACK." + probe.names() + ".1.1.1.1.1"));
-            receiver.probed(router.first().account(), probe, mayStop);
+            RoutingAccount owner = router.first().account();
+            receiver.probed(owner, probe, probe.isOfPush() && mayAcknowledge(receiver, owner, probe));
         }
+    }
+
+    /** Only a receiver that may acknowledge the messages of a push consumer may stop it for the other subscribers. */
+    private static boolean mayAcknowledge(LinkEnd receiver, RoutingAccount owner, LinkProbe probe) {
+        String ack = "$JS.ACK." + probe.names() + ".1.1.1.1.1";
+        Permissions permissions = receiver.permissions();
+        if (!permissions.canPublish(ack) || permissions.ownConsumers().requiredOwner(ack) != null) {
+            return false;
+        }
+        return owner.equals(receiver.account())
+                || (receiver.account() instanceof RoutingAccount importer
+                        && Arrays.stream(importer.graph().plainMatches(ack))
+                                .anyMatch(sub -> sub.target() instanceof SubscriptionTarget.Handler handler
+                                        && handler.function().carries(ack, owner)));
     }
 }

@@ -180,6 +180,11 @@ final class ServiceImport implements MessageTarget, Wiring {
     }
 
     @Override
+    public boolean carries(String subject, Account to) {
+        return exporter.equals(to) && subject.equals(spec.path().toRemote(subject));
+    }
+
+    @Override
     public void close() {
         subscription.remove();
     }

@@ -3,6 +3,9 @@ package io.penstock.server.cluster;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Message;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
 import io.penstock.server.TestingClient;
 import io.penstock.server.TestingProcessCluster;
 import java.io.BufferedReader;
@@ -16,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -43,7 +47,10 @@ class SlowLinkWireTest {
                 accounts {
                   $SYS { users: [ { user: sys, password: sys } ] }
                   A { jetstream: enabled, users: [ { user: a, password: a } ]
-                      exports: [ { service: "$JS.API.CONSUMER.MSG.NEXT.>", response_type: stream }, { stream: "shared.>" } ] }
+                      exports: [ { service: "$JS.API.CONSUMER.MSG.NEXT.>", response_type: stream }, { stream: "shared.>" },
+                                 { service: "$JS.ACK.>" } ] }
+                  C { users: [ { user: c, password: c } ]
+                      imports: [ { service: { account: A, subject: "$JS.ACK.>" } }, { stream: { account: A, subject: "shared.>" } } ] }
                   B { users: [ { user: b, password: b } ]
                       imports: [ { service: { account: A, subject: "$JS.API.CONSUMER.MSG.NEXT.>" }, to: "next.>" },
                                  { stream: { account: A, subject: "shared.>" } } ] }
@@ -108,17 +115,22 @@ class SlowLinkWireTest {
         }
     }
 
-    @Test
-    void aSlowMemberOfAQueueGroupLosesNothing() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"a", "c"})
+    void aSlowMemberOfAQueueGroupLosesNothing(String user) throws Exception {
+        String subject = "shared.jobs" + user;
         Set<Long> seen = ConcurrentHashMap.newKeySet();
         try (TestingClient observer = nodes.connect(leader, "a");
-                Socket worker = connect(0, "a", "jobs team")) {
-            awaitSubscriber(observer, "jobs", worker);
+                Socket worker = connect(0, user, subject + " team")) {
+            awaitSubscriber(observer, subject, worker);
             observer.nats()
                     .createDispatcher(job -> seen.add(job.metaData().streamSequence()))
-                    .subscribe("jobs", "team");
+                    .subscribe(subject, "team");
 
-            create(observer, "team", "'ack_policy':'none','deliver_subject':'jobs','deliver_group':'team'");
+            create(
+                    observer,
+                    "team" + user,
+                    "'ack_policy':'none','deliver_subject':'" + subject + "','deliver_group':'team'");
 
             InputStream in = worker.getInputStream();
             StringBuilder read = new StringBuilder();
@@ -139,6 +151,88 @@ class SlowLinkWireTest {
             observer.nats().createDispatcher(_ -> {}).subscribe("watched.x");
 
             observer.await("CONSUMER.INFO.BIG.watched", "/delivered/stream_seq", MESSAGES);
+        }
+    }
+
+    @Test
+    void anImporterThatMayNotAcknowledgeHoldsNobodyUp() throws Exception {
+        try (TestingClient observer = nodes.connect(leader, "a");
+                Socket importer = connect(0, "b", "shared.copied others")) {
+            awaitSubscriber(observer, "shared.copied", importer);
+            observer.nats().createDispatcher(_ -> {}).subscribe("shared.copied");
+
+            create(observer, "copied", "'ack_policy':'none','deliver_subject':'shared.copied'");
+
+            observer.await("CONSUMER.INFO.BIG.copied", "/delivered/stream_seq", MESSAGES);
+        }
+    }
+
+    @Test
+    void aClientCannotAnswerAProbe() throws Exception {
+        try (TestingClient observer = nodes.connect(leader, "a")) {
+            Subscription worker = observer.nats().subscribe("own");
+            create(observer, "own", "'ack_policy':'explicit','max_ack_pending':1,'deliver_subject':'own'");
+            Message first = worker.nextMessage(TestingClient.PATIENCE);
+            Runnable sayFull = () -> observer.nats()
+                    .publish("$JS.FC.BIG.own.link-0-1", new Headers().put("Penstock-Link", "full 1"), null);
+
+            sayFull.run();
+            first.ack();
+
+            TestingClient.eventually().pollInterval(Duration.ofMillis(50)).until(() -> {
+                sayFull.run();
+                return worker.getPendingMessageCount() > 0;
+            });
+        }
+    }
+
+    @Test
+    void aSubscriberToEverythingSeesNoProbeAndNoAnswer() throws Exception {
+        try (TestingClient observer = nodes.connect(leader, "a")) {
+            Subscription everything = observer.nats().subscribe(">");
+            observer.nats().subscribe("seen");
+
+            create(observer, "seen", "'ack_policy':'none','deliver_subject':'seen'");
+
+            for (int deliveries = 0; deliveries < MESSAGES; ) {
+                Message message = everything.nextMessage(TestingClient.PATIENCE);
+                assertThat(message.getSubject() + " " + message.getReplyTo()).doesNotContain("$JS.FC.");
+                deliveries += message.getSubject().equals("BIG") ? 1 : 0;
+            }
+        }
+    }
+
+    /** The worker's connection never catches up, because each other message that it reads is followed by a new one. */
+    @ParameterizedTest
+    @CsvSource({"pull", "push"})
+    void otherTrafficOnTheConnectionDoesNotStarveAConsumer(String kind) throws Exception {
+        String name = "beside" + kind;
+        try (TestingClient observer = nodes.connect(leader, "a");
+                Socket worker = connect(0, "a", name)) {
+            awaitSubscriber(observer, name, worker);
+            byte[] other = new byte[MESSAGE_BYTES];
+            for (int i = 0; i < 26; i++) {
+                observer.nats().publish(name, other);
+            }
+            if (kind.equals("push")) {
+                create(observer, name, "'ack_policy':'none','deliver_subject':'" + name + "'");
+            } else {
+                create(observer, name, "'ack_policy':'none'");
+                send(worker, "PUB $JS.API.CONSUMER.MSG.NEXT.BIG." + name + " " + name + " 1\r\n6\r\n");
+            }
+
+            BufferedReader in = new BufferedReader(new InputStreamReader(worker.getInputStream(), ISO_8859_1));
+            AtomicInteger deliveries = new AtomicInteger();
+            TestingClient.eventually().pollInterval(Duration.ofMillis(10)).until(() -> {
+                if (nextDelivery(in).startsWith("MSG BIG ")) {
+                    deliveries.incrementAndGet();
+                } else {
+                    observer.nats().publish(name, other);
+                    observer.nats().flush(TestingClient.PATIENCE);
+                }
+                assertThat(in.readLine()).hasSize(MESSAGE_BYTES);
+                return deliveries.get() == 6;
+            });
         }
     }
 

@@ -113,9 +113,10 @@ public final class LinkWindows {
         return window.sent;
     }
 
+    /** @param answer null for a message that no node sent */
     public void answered(long key, long mark, LinkAnswer answer) {
         Window window = windows.get(key);
-        if (window == null) {
+        if (window == null || answer == null) {
             return;
         }
         window.used = true;
