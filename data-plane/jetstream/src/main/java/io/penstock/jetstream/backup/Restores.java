@@ -57,7 +57,8 @@ public final class Restores {
      * @param account on the control loop
      * @param group the solo log that takes the messages
      */
-    public record Request(AccountContext account, GroupContext group, byte[] body, MessageOrigin origin) {}
+    public record Request(
+            AccountContext account, GroupContext group, byte[] body, MessageOrigin origin, boolean management) {}
 
     /** Sends the answer to who sends the archive. */
     public interface Answer {
@@ -84,7 +85,7 @@ public final class Restores {
         if (noMemory != null) {
             throw new JsException(noMemory);
         }
-        if (!sessions.enter(account)) {
+        if (!sessions.enter(account, request.management())) {
             throw JsError.STREAM_RESTORE.raise(Sessions.tooMany());
         }
         Staging file;
@@ -156,7 +157,7 @@ public final class Restores {
     public CompletableFuture<Void> begin(
             AccountContext account, GroupContext group, RestoreTarget target, KeptArchive kept) {
         target.check(0);
-        if (!sessions.enter(account)) {
+        if (!sessions.enter(account, /* management= */ true)) {
             throw JsError.STREAM_RESTORE.raise(Sessions.tooMany());
         }
         StreamConfig config = target.config();

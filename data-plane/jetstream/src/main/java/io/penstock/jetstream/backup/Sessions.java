@@ -12,9 +12,14 @@ public final class Sessions {
     private final Map<String, Integer> byAccount = new HashMap<>();
     private int all;
 
-    /** Takes a place; false when there is none. */
-    synchronized boolean enter(AccountContext account) {
-        if (all >= OF_NODE || byAccount.getOrDefault(account.name(), 0) >= OF_ACCOUNT) {
+    /**
+     * Takes a place; false when there is none.
+     *
+     * @param management whether the service asks. It has as many places again, so tenants cannot keep its backups out
+     */
+    synchronized boolean enter(AccountContext account, boolean management) {
+        int shares = management ? 2 : 1;
+        if (all >= shares * OF_NODE || byAccount.getOrDefault(account.name(), 0) >= shares * OF_ACCOUNT) {
             return false;
         }
         all++;

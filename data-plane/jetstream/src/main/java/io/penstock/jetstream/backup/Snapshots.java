@@ -43,12 +43,13 @@ public final class Snapshots {
      */
     public void begin(
             MessageOrigin origin,
+            boolean management,
             StreamLeader stream,
             SnapshotRequest request,
             BiFunction<FrozenMessages, Integer, StreamStateInfo> show,
             Consumer<StreamStateInfo> answer) {
         AccountContext account = stream.account();
-        if (!sessions.enter(account)) {
+        if (!sessions.enter(account, management)) {
             throw JsError.STREAM_SNAPSHOT.raise(Sessions.tooMany());
         }
         StreamMachine machine = stream.machine();

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.source.Failover;
 import io.penstock.jetstream.state.source.StreamRole;
 import io.penstock.protocol.InvalidTransformException;
@@ -21,10 +22,12 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamConsumerLimits;
 import io.penstock.protocol.jetstream.SubjectTransformConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
+import io.penstock.protocol.text.StreamBirth;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** What a stream's configuration must obey by itself, and its defaults. */
@@ -32,6 +35,12 @@ public final class StreamConfigRules {
     public static final int MAX_NAME = 255;
     static final int MAX_DESCRIPTION = 4 << 10;
     static final int MAX_METADATA = 128 << 10;
+
+    /** A restore adds these to the metadata. Short ones do not count, so a stream at the limit can be restored. */
+    private static final Set<String> RESTORE_MARKS =
+            Set.of(StreamBirth.KEY, RestoredStream.RESTORED_FROM, RestoredStream.AWAITS_RESTORE, "penstock.suspended");
+
+    private static final int MAX_MARK_CHARS = 128;
     private static final int MAX_REPLICAS = 5;
     private static final long MIN_DURATION = 100_000_000L;
     private static final long SECOND = 1_000_000_000L;
@@ -139,7 +148,11 @@ public final class StreamConfigRules {
         if (c.description().getBytes(StandardCharsets.UTF_8).length > MAX_DESCRIPTION) {
             throw invalid("stream description is too long, maximum allowed is " + MAX_DESCRIPTION);
         }
-        if (metadataSize(c.metadata()) > MAX_METADATA) {
+        Map<String, String> counted = new HashMap<>(c.metadata());
+        counted.entrySet()
+                .removeIf(
+                        e -> RESTORE_MARKS.contains(e.getKey()) && e.getValue().length() <= MAX_MARK_CHARS);
+        if (metadataSize(counted) > MAX_METADATA) {
             throw invalid("stream metadata exceeds maximum size of " + MAX_METADATA + " bytes");
         }
         if (c.placement() != null && !c.placement().preferred().isEmpty()) {

@@ -29,8 +29,9 @@ public final class RestorePause {
         }
     }
 
+    /** A sealed stream may have kept a mark, which no update can remove. */
     public static boolean isPaused(JsonNode config) {
-        return config.path("metadata").has(MARK);
+        return config.path("metadata").has(MARK) && !config.path("sealed").asBoolean();
     }
 
     /** A stream that was moved to the trash meanwhile stays suspended. */

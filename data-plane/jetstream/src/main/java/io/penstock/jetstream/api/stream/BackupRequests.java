@@ -98,6 +98,7 @@ public final class BackupRequests {
         }
         snapshots.begin(
                 call.origin(),
+                call.trusted(),
                 stream,
                 request,
                 (frozen, consumers) -> Views.state(frozen.state(), consumers, null, null),
@@ -141,7 +142,8 @@ public final class BackupRequests {
         RestoreTarget target = hosts.catalog().restore(call, AccountPolicy.restore(call, given));
         HostedGroup solo = hosts.groups().solo().choose(call.account().name(), name);
         restores.begin(
-                new Restores.Request(call.account().context(), solo.context(), call.body(), call.origin()),
+                new Restores.Request(
+                        call.account().context(), solo.context(), call.body(), call.origin(), call.trusted()),
                 target,
                 terms(call, target.config()),
                 subject -> Responder.ok(
