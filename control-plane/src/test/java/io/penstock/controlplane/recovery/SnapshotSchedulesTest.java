@@ -93,28 +93,21 @@ public class SnapshotSchedulesTest extends ApiTest {
     }
 
     @Test
-    void aRunDuringARollbackSparesTheOldestSnapshotUntilTheNextRun() throws SQLException {
+    void noRunDuringASlowRollbackDeletesTheSnapshotThatItNeeds() throws SQLException {
         schedule("KV_B", "1d", 1);
         String wanted = run(tenant).path("id").asText();
         String byHand = api.post(snapshots, Map.of("stream", "KV_B")).text("id");
 
-        String during = run(tenant).path("id").asText();
-        assertThat(ids()).containsExactly(wanted, byHand, during);
+        run(tenant);
+        String unchanged = run(tenant).path("id").asText();
+        assertThat(ids()).containsExactly(wanted, byHand, unchanged);
 
-        String later = run(tenant).path("id").asText();
-        assertThat(ids()).containsExactly(byHand, later);
-    }
-
-    @Test
-    void aBucketThatIsCreatedAgainDoesNotDisplaceTheSnapshotOfTheDeletedOne() throws SQLException {
-        schedule("KV_B", "1d", 1);
-        String wanted = run(tenant).path("id").asText();
         api.delete(tenant.accountPath() + "/kv/B", "If-Match", "*");
+        assertThat(run(tenant).path("state").asText()).isEqualTo("failed");
         api.post(tenant.accountPath() + "/kv", Map.of("name", "B"));
-
+        run(tenant);
         String empty = run(tenant).path("id").asText();
-
-        assertThat(ids()).containsExactly(wanted, empty);
+        assertThat(ids()).containsExactly(wanted, byHand, unchanged, empty);
     }
 
     @Test

@@ -16,7 +16,6 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -99,12 +98,6 @@ class ScheduledRuns implements DueHandler {
             return;
         }
         deleteFailed(scope, earlier);
-        List<SnapshotEntity> taken =
-                earlier.stream().filter(SnapshotEntity::isTaken).toList();
-        if (taken.size() == schedule.keep + 1) {
-            // The last run spared it, and this one needs its room.
-            deleteBeyond(scope, taken, schedule.keep);
-        }
         SnapshotEntity row = snapshots.draft(scope, schedule.accountId, schedule.stream);
         row.scheduled = true;
         row.withConsumers = schedule.withConsumers;
@@ -134,11 +127,15 @@ class ScheduledRuns implements DueHandler {
         });
     }
 
-    /** Checks that the stream lives and its snapshot fits. Call outside a transaction. */
-    StreamAccess.Found checked(SnapshotEntity job) {
-        StreamAccess.Found stream = streams.living(job.orgId, job.accountId, job.stream)
+    /** Call outside a transaction. */
+    StreamAccess.Found living(SnapshotEntity job) {
+        return streams.living(job.orgId, job.accountId, job.stream)
                 .orElseThrow(() -> ProblemException.of(
                         ErrorCode.STATE_CONFLICT, job.stream + " was deleted. Restore it, or delete its schedule."));
+    }
+
+    /** Checks that the snapshot fits, and returns its region. Call outside a transaction. */
+    String checkedRegion(SnapshotEntity job, StreamAccess.Found stream) {
         snapshots.requireSmallEnough(stream);
         // What a broken attempt stored counts as used, but the next attempt replaces it.
         if (job.storedBytes == 0) {
@@ -147,40 +144,36 @@ class ScheduledRuns implements DueHandler {
                             jetStream.call(job.accountId, "INFO", null), jetStream.streamsAsKnown(job.accountId, null)),
                     stream.info());
         }
-        return stream;
-    }
-
-    String regionOf(StreamAccess.Found stream) {
         return snapshots.regionOf(stream);
     }
 
-    /** Runs only after a success, so failures never leave fewer than {@code keep}. It spares one for a rollback. */
-    void deleteSurplus(Scope scope, SnapshotEntity newest, StreamInfo stream) {
-        rows.scheduleOf(scope, newest.accountId, newest.stream)
-                .filter(schedule -> schedule.stream.equals(newest.stream))
-                .ifPresent(schedule -> {
-                    List<SnapshotEntity> taken = rows.lockScheduled(schedule).stream()
-                            .filter(SnapshotEntity::isTaken)
-                            .toList();
-                    boolean spares = taken.size() > schedule.keep
-                            && mayBeRollingBack(scope, stream, taken.get(1), taken.get(schedule.keep));
-                    deleteBeyond(scope, taken, schedule.keep + (spares ? 1 : 0));
-                });
+    /** Deletes what earlier runs spared and no rollback needs any more, because this run may need its room. */
+    boolean makeRoom(SnapshotEntity job, StreamInfo stream) {
+        return tenancy.runAs(job.orgId, scope -> {
+            rows.lockOrganization(scope);
+            return deleteSurplus(scope, job, stream);
+        });
     }
 
-    /** A rollback takes a snapshot by hand and deletes the stream, which a client may create again. Its restore may fail. */
-    private boolean mayBeRollingBack(Scope scope, StreamInfo stream, SnapshotEntity previous, SnapshotEntity surplus) {
-        return (surplus.restoreConfig != null && surplus.error != null)
-                || (stream.created().isTextual()
-                        && Instant.parse(stream.created().asText()).isAfter(previous.takenAt))
-                || rows.of(scope, previous.accountId).stream()
-                        .anyMatch(row -> !row.scheduled
-                                && row.stream.equals(previous.stream)
-                                && row.createdAt.isAfter(previous.takenAt));
-    }
-
-    /** One that is being restored goes next time. */
-    private void deleteBeyond(Scope scope, List<SnapshotEntity> taken, int keep) {
-        taken.stream().skip(keep).filter(row -> row.state == State.READY).forEach(row -> snapshots.delete(scope, row));
+    /** Never leaves fewer than {@code keep}. One that is being restored goes next time. Returns whether it deleted any. */
+    boolean deleteSurplus(Scope scope, SnapshotEntity run, StreamInfo stream) {
+        SnapshotScheduleEntity schedule = rows.scheduleOf(scope, run.accountId, run.stream)
+                .filter(found -> found.stream.equals(run.stream))
+                .orElse(null);
+        if (schedule == null) {
+            return false;
+        }
+        List<SnapshotEntity> taken = rows.lockScheduled(schedule).stream()
+                .filter(SnapshotEntity::isTaken)
+                .toList();
+        List<SnapshotEntity> byHand = rows.of(scope, run.accountId).stream()
+                .filter(row -> !row.scheduled && row.stream.equals(run.stream))
+                .toList();
+        List<SnapshotEntity> surplus = new Surplus(schedule.keep, stream, byHand, clock.instant())
+                .of(taken, run.isTaken()).stream()
+                        .filter(row -> row.state == State.READY)
+                        .toList();
+        surplus.forEach(row -> snapshots.delete(scope, row));
+        return !surplus.isEmpty();
     }
 }

@@ -227,9 +227,17 @@ class SnapshotJobs implements DueHandler {
     }
 
     private Ending take(SnapshotEntity job, AtomicLong progress) {
-        Optional<StreamAccess.Found> scheduled = job.scheduled ? Optional.of(runs.checked(job)) : Optional.empty();
+        Optional<StreamAccess.Found> scheduled = job.scheduled ? Optional.of(runs.living(job)) : Optional.empty();
         if (scheduled.isPresent()) {
-            job.region = runs.regionOf(scheduled.get());
+            if (runs.makeRoom(job, scheduled.get().info())) {
+                // The deletions need the organisation's lease, so this run comes back after them.
+                return (scope, row) -> {
+                    row.attempts--;
+                    tasks.add(
+                            scope, KIND, row.id, row.accountId, clock.instant().plus(RETRY_PAUSE));
+                };
+            }
+            job.region = runs.checkedRegion(job, scheduled.get());
             if (!whileHeld(job, (_, row) -> row.region = job.region)) {
                 return (_, _) -> {};
             }
