@@ -3,6 +3,7 @@ package io.penstock.controlplane.recovery;
 import static io.penstock.controlplane.testing.RealClient.PATIENCE;
 import static io.penstock.controlplane.testing.RealClient.until;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.penstock.controlplane.PlanTest;
+import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.NatsBroker;
 import io.penstock.controlplane.tenants.transfer.TransferMeter;
 import io.penstock.controlplane.testing.ApiClient.Answer;
@@ -282,6 +284,28 @@ class RealAccountDataTest extends PlanTest {
     }
 
     @Test
+    void anExportFailsIfJobsMoveToAStreamThatItLacks() throws Exception {
+        fill("BIG", 200);
+        declare(old, "JOBS", ", 'retention': 'workqueue'");
+        ask(old, "JOBS", "job");
+        // The unread answer stops the export within BIG.
+        try (InputStream body = HTTP.send(request(from).build(), HttpResponse.BodyHandlers.ofInputStream())
+                .body()) {
+            declare(old, "NEW", ", 'sources': [{'name': 'JOBS'}]");
+            await(() -> messages(old, "JOBS") == 0);
+
+            assertThatIOException().isThrownBy(body::readAllBytes);
+        }
+
+        await(() -> from.api()
+                .get("/v1/orgs/" + from.org() + "/audit-events")
+                .body()
+                .toString()
+                .contains("a job that JOBS passed to NEW"));
+        assertThat(results(upload(export()))).contains("NEW imported");
+    }
+
+    @Test
     void aFullAccountIsExportedAndWhatDoesNotFitOrIsTakenIsReported() throws Exception {
         fill("BIG", 20);
         fill("DELETED", 1);
@@ -433,13 +457,17 @@ class RealAccountDataTest extends PlanTest {
         assertExceeds(summaryWith(bytes - 9, 10, 10), "rest_bytes");
     }
 
-    /** A node runs eight backups and restores of an account at a time. */
+    /** A node runs sixteen backups and restores of an account for the service at a time. */
     @Test
     void anExportThatFailsBeforeItsFirstByteAnswersWithTheReason() throws Exception {
         fill("A", 1);
         HttpRequest request = request(from).build();
-        List<String> restores = IntStream.range(0, 8)
-                .mapToObj(n -> ask(old, "$JS.API.STREAM.RESTORE.R" + n, "{'config': {'name': 'R" + n + "'}}"))
+        List<String> restores = IntStream.range(0, 16)
+                .mapToObj(n -> bean(JetStream.class)
+                        .call(
+                                from.account(),
+                                "STREAM.RESTORE.R" + n,
+                                new ObjectMapper().valueToTree(Map.of("config", Map.of("name", "R" + n)))))
                 .map(answer -> answer.path("deliver_subject").asText())
                 .toList();
 

@@ -14,7 +14,9 @@ import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.transfer.Transfer;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.snapshot.CopyCheck;
 import io.penstock.support.snapshot.CopyHolds;
+import io.penstock.support.snapshot.CopyOrder;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.BufferedOutputStream;
@@ -90,7 +92,7 @@ class AccountExports {
         try {
             ExportWriter writer =
                     new ExportWriter(new BufferedOutputStream(download, PIECE_BYTES), manifest.toJson(plan.leftOut()));
-            try (CopyHolds holds = new CopyHolds(plan.held(), (info, body) -> askLeader(account, info, body))) {
+            try (CopyHolds holds = new CopyHolds(plan.order().held(), (info, body) -> askLeader(account, info, body))) {
                 writer.finish(writeStreams(orgId, account, plan, holds, writer));
             }
             download.end();
@@ -121,26 +123,54 @@ class AccountExports {
     private List<String> writeStreams(
             String orgId, String account, ExportPlan plan, CopyHolds holds, ExportWriter writer) throws IOException {
         List<String> deleted = new ArrayList<>();
+        CopyOrder order = plan.order();
+        CopyCheck check = new CopyCheck();
+        check.listed(List.of(CopyOrder.ONE_ACCOUNT), order);
         for (ExportPlan.Part part : plan.parts()) {
             try {
                 Optional<StreamAccess.Found> present =
                         streams.living(orgId, account, part.stream().name());
+                JsonNode planned = part.stream().json();
+                Optional<CopyOrder.StreamId> id =
+                        present.map(found -> order.id(found.info().json()));
+                if (!id.equals(Optional.of(order.id(planned)))) {
+                    check.gone(order.id(planned));
+                }
                 if (present.isEmpty()) {
                     deleted.add(part.entry().name());
                     continue;
                 }
                 ObjectNode config = plan.config(part, present.get());
                 backups.backUp(account, present.get().info(), state -> {
-                    if (!holds.release(part.stream().json(), state)) {
-                        throw new IOException(CopyHolds.LAPSED + ". Export again.");
-                    }
+                    check.copied(id.orElseThrow(), state, holds.release(planned));
                     return writer.begin(part.entry(), config, state);
                 });
             } catch (IOException | ProblemException failed) {
                 throw new IOException("At stream " + part.stream().name() + ": " + failed.getMessage(), failed);
             }
         }
+        requireEveryJob(
+                check, plan.orderOf(streams.inventory(orgId, account), name -> consumersAsKnown(account, name)));
         return deleted;
+    }
+
+    /** A stream that has lost its leader since its copy must not fail the export. Its earlier links still count. */
+    private List<JsonNode> consumersAsKnown(String account, String stream) {
+        try {
+            return consumers(account, stream);
+        } catch (ProblemException _) {
+            return List.of();
+        }
+    }
+
+    private static void requireEveryJob(CopyCheck check, CopyOrder now) throws IOException {
+        check.listed(List.of(CopyOrder.ONE_ACCOUNT), now);
+        check.finished(CopyOrder.ONE_ACCOUNT);
+        List<CopyOrder.Link> risks = check.risks(List.of(CopyOrder.ONE_ACCOUNT));
+        if (!risks.isEmpty()) {
+            throw new IOException("The file is incomplete: " + risks.getFirst().risk()
+                    + ". Export again. If streams feed each other in a ring, stop their publishers first.");
+        }
     }
 
     /** Begins the answer with the first piece, so that an earlier failure can still be answered with its reason. */

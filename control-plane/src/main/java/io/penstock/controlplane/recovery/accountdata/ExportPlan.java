@@ -34,7 +34,8 @@ final class ExportPlan {
 
     private final List<Part> parts = new ArrayList<>();
     private final List<OmittedStream> leftOut = new ArrayList<>();
-    private final List<CopyOrder.Held> held = new ArrayList<>();
+    private final Selection selection;
+    private final CopyOrder order;
 
     /** The exported name for each present or former name. A promoted stream goes by its first, as it does for clients. */
     private final Map<String, String> exportedNames = new HashMap<>();
@@ -46,6 +47,7 @@ final class ExportPlan {
 
     /** @param consumers gives the infos of a stream's consumers, whose dead letters bear on the order */
     ExportPlan(Inventory inventory, Selection selection, Function<String, List<JsonNode>> consumers) {
+        this.selection = selection;
         List<StreamInfo> all = inventory.living().stream()
                 .map(Found::info)
                 .sorted(Comparator.comparing(StreamInfo::name))
@@ -71,7 +73,30 @@ final class ExportPlan {
                 .toList();
         requireAnswers(inventory, selection, chosen);
         selection.requireFoundIn(exportable.stream().map(StreamInfo::firstName).toList());
-        place(chosen, consumers);
+        if (chosen.size() > Manifest.MAX_STREAMS) {
+            throw ProblemException.of(
+                            ErrorCode.STATE_CONFLICT,
+                            "An export has at most " + Manifest.MAX_STREAMS
+                                    + " streams. Make several, with ?streams= and ?except=.")
+                    .param("limit", Manifest.MAX_STREAMS);
+        }
+        order = order(chosen, consumers);
+        place(chosen);
+    }
+
+    private static CopyOrder order(List<StreamInfo> streams, Function<String, List<JsonNode>> consumers) {
+        return new CopyOrder(
+                streams.stream().map(StreamInfo::json).toList(), json -> consumers.apply(new StreamInfo(json).name()));
+    }
+
+    /** The order that an export of the same selection would have now. */
+    CopyOrder orderOf(Inventory now, Function<String, List<JsonNode>> consumers) {
+        return order(
+                now.living().stream()
+                        .map(Found::info)
+                        .filter(info -> omission(info).isEmpty() && selection.has(info.firstName()))
+                        .toList(),
+                consumers);
     }
 
     private static boolean servesClients(StreamInfo info) {
@@ -109,20 +134,10 @@ final class ExportPlan {
         }
     }
 
-    private void place(List<StreamInfo> chosen, Function<String, List<JsonNode>> consumers) {
-        if (chosen.size() > Manifest.MAX_STREAMS) {
-            throw ProblemException.of(
-                            ErrorCode.STATE_CONFLICT,
-                            "An export has at most " + Manifest.MAX_STREAMS
-                                    + " streams. Make several, with ?streams= and ?except=.")
-                    .param("limit", Manifest.MAX_STREAMS);
-        }
+    private void place(List<StreamInfo> chosen) {
         Map<String, List<JsonNode>> copies = copiesByOrigin(chosen);
         Set<String> names = new HashSet<>();
         Set<String> folders = new HashSet<>();
-        List<JsonNode> infos = chosen.stream().map(StreamInfo::json).toList();
-        CopyOrder order = new CopyOrder(infos, json -> consumers.apply(new StreamInfo(json).name()));
-        held.addAll(order.held());
         order.all().forEach(json -> {
             StreamInfo info = new StreamInfo(json);
             String name = info.firstName();
@@ -175,8 +190,8 @@ final class ExportPlan {
         return parts;
     }
 
-    List<CopyOrder.Held> held() {
-        return held;
+    CopyOrder order() {
+        return order;
     }
 
     List<Manifest.Entry> entries() {

@@ -77,14 +77,16 @@ final class BackupRun {
             Backup backup = context.catalog().begin(Instant.now(), overview.operator());
             progress.say("Backup " + backup.id() + " to " + context.catalog());
             Manifest manifest = fillOrDelete(context, backup, overview, databases);
-            manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
+            Context.warnOfGaps(manifest, progress);
             databases.requireLock();
             prune(context.catalog(), overview.operator(), keep);
             if (!manifest.missing().isEmpty()) {
                 throw new AdminException(
                         "backup " + backup.id() + " is incomplete. It has " + Context.summary(manifest));
             }
-            progress.say("Backup " + backup.id() + " is complete: " + Context.summary(manifest));
+            progress.say("Backup " + backup.id() + " is complete"
+                    + (manifest.doubts().isEmpty() ? "" : ", apart from the jobs named above") + ": "
+                    + Context.summary(manifest));
             return manifest;
         }
     }
@@ -122,7 +124,7 @@ final class BackupRun {
         databases.freeze();
         progress.phase("Copying wrapped keys");
         Manifest.Part keys = KeyFolder.save(installation, backup);
-        streams.catchUp();
+        streams.catchUp(installation.accounts());
         List<Manifest.Dump> dumps = databases.dump(backup);
         return new Manifest(
                 overview.operator(),
@@ -135,7 +137,8 @@ final class BackupRun {
                 usage,
                 streams.copies(),
                 Stream.concat(streams.missing().stream(), reports.missing().stream())
-                        .toList());
+                        .toList(),
+                streams.doubts());
     }
 
     /** A store that forbids deletion does not fail the backup. */

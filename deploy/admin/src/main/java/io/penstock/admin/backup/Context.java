@@ -53,6 +53,11 @@ record Context(Settings settings, Store store, Catalog catalog, Workers workers)
         return new Nodes(regions, logins, OutgoingTls.of(Trust.caFile(settings)), Duration.ofSeconds(1));
     }
 
+    static void warnOfGaps(Manifest manifest, Progress progress) {
+        manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
+        manifest.doubts().forEach(progress::warn);
+    }
+
     static String summary(Manifest manifest) {
         return "%d databases, %d streams with %d messages, %s"
                 .formatted(

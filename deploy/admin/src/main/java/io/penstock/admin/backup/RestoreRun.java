@@ -93,7 +93,7 @@ final class RestoreRun {
             progress.say(
                     "Without --take-over or --trial, this stops later if tenants have connectors or alert channels.");
         }
-        manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
+        Context.warnOfGaps(manifest, progress);
         if (!manifest.missing().isEmpty() && !choices.allowMissing) {
             throw new AdminException("backup " + source.backup().id()
                     + " is incomplete. Choose another with --backup, or accept the loss with --allow-missing.");

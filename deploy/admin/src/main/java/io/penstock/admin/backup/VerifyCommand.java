@@ -30,8 +30,8 @@ final class VerifyCommand implements Callable<Integer> {
             Catalog.Finished found = context.catalog().open(Optional.ofNullable(id));
             Manifest manifest = found.manifest();
             context.verify(found.backup(), manifest);
+            Context.warnOfGaps(manifest, progress);
             if (!manifest.missing().isEmpty()) {
-                manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
                 throw new AdminException("backup " + found.backup().id() + " is undamaged, but incomplete");
             }
             progress.say("Backup " + found.backup().id() + " is intact: " + Context.summary(manifest));

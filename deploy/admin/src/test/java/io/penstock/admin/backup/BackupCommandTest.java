@@ -70,7 +70,8 @@ class BackupCommandTest {
             Part part = backup.write(name, out -> out.write(content));
             streams.add(new Manifest.StreamCopy("acct", "local", "ORDERS", time, 5, false, null, part));
         }
-        backup.write(new Manifest("OPERATOR", time, List.of(), null, List.of(), null, List.of(), streams, missing));
+        backup.write(
+                new Manifest("OPERATOR", time, List.of(), null, List.of(), null, List.of(), streams, missing, null));
         return backup.id();
     }
 
@@ -204,7 +205,8 @@ class BackupCommandTest {
                         null,
                         List.of(),
                         List.of(),
-                        List.of("a stream")));
+                        List.of("a stream"),
+                        List.of()));
         String settings = "backup.key=%s\nkeystore.kek-file=%s\npostgres.bin=%s".formatted(KEY, wrapping, folder);
 
         Files.writeString(wrapping, "# both\nanother");

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -16,10 +17,6 @@ import java.util.concurrent.TimeUnit;
  * for a minute, so a copier that dies stops nobody for long. Streams go by the identity of their infos.
  */
 public final class CopyHolds implements AutoCloseable {
-    /** Why a copy fails if {@link #release} says no. */
-    public static final String LAPSED =
-            "its leader changed or was out of reach, so a dead letter that moved meanwhile may be in no copy";
-
     private static final int LIFE_SECONDS = 60;
     private static final int RENEWAL_SECONDS = 10;
 
@@ -70,19 +67,10 @@ public final class CopyHolds implements AutoCloseable {
         }
     }
 
-    /**
-     * Ends the hold of a stream that is copied, if it has one. Returns false if the copy may lack a job: the hold has lapsed,
-     * and the stream has removed messages.
-     *
-     * @param state that of the copy
-     */
-    public synchronized boolean release(JsonNode info, JsonNode state) {
+    /** Ends the hold of a stream that is copied. Empty if it had none, or the hold has lapsed. */
+    public synchronized Optional<CopyOrder.Held> release(JsonNode info) {
         Hold hold = holds.remove(info);
-        return hold == null || (ask(hold, 0) && !hold.lapsed) || removed(state) == removed(info.path("state"));
-    }
-
-    private static long removed(JsonNode state) {
-        return state.path("last_seq").asLong() - state.path("messages").asLong();
+        return hold != null && ask(hold, 0) && !hold.lapsed ? Optional.of(hold.stream) : Optional.empty();
     }
 
     @Override

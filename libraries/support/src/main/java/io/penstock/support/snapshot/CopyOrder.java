@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -24,9 +25,13 @@ import java.util.stream.IntStream;
  * or interest stream of a mirror. A message that moves meanwhile is then in both copies, and never in neither. Any other
  * mirror comes before its origin, because it catches up after a restore, and would stall if it were ahead.
  *
- * <p>Redrives move against the order, and so do dead letters that close a ring. Their senders are {@link #held}.
+ * <p>Redrives move against the order, and so do dead letters that close a ring. Their senders are {@link #held}. The
+ * {@link CopyCheck} watches the other links that have no order.
  */
 public final class CopyOrder {
+    /** The account of all streams in an order that is for one account. */
+    public static final String ONE_ACCOUNT = "";
+
     private static final String DEAD_LETTER_SUBJECT = "/config/metadata/penstock.dead_letter_subject";
 
     /** An import: what is published on some subjects of one account appears in another. */
@@ -41,7 +46,37 @@ public final class CopyOrder {
 
     private record Subjects(String account, String pattern) {}
 
-    private record Edge(int first, int second) {}
+    /** Tells a stream from others that have had its name. */
+    public record StreamId(String account, String name, String created) {
+        public static StreamId of(String account, JsonNode info) {
+            return new StreamId(
+                    account,
+                    info.at("/config/name").asText(),
+                    info.path("created").asText());
+        }
+    }
+
+    public enum Kind {
+        REPUBLISH,
+        /** A source or mirror takes messages from a work queue or interest stream. */
+        QUEUE,
+        DEAD_LETTER,
+        REDRIVE,
+        /** The link's sender is a mirror that catches up, and its receiver is the origin. */
+        MIRROR
+    }
+
+    /** Two streams whose copies may not fit together if the receiver is copied first. */
+    public record Link(StreamId sender, StreamId receiver, Kind kind) {
+        public String risk() {
+            return kind == Kind.MIRROR
+                    ? "mirror " + sender.name + " may be ahead of its origin " + receiver.name
+                    : "a job that " + sender.name + " passed to " + receiver.name + " meanwhile may be in neither copy";
+        }
+    }
+
+    /** @param kind null for a source whose origin keeps its messages, which loses nothing in the other order */
+    private record Edge(int first, int second, Kind kind) {}
 
     private final List<JsonNode> infos;
     private final Function<JsonNode, String> accountOf;
@@ -50,8 +85,13 @@ public final class CopyOrder {
     /** Streams go by their index. */
     private final Map<String, List<Integer>> byAccount = new HashMap<>();
 
+    private final Map<String, List<Integer>> byName = new HashMap<>();
+    private final List<StreamId> ids;
+
     /** For each stream, those that come before it. */
-    private final List<List<Integer>> before = new ArrayList<>();
+    private final List<BitSet> before = new ArrayList<>();
+
+    private final Set<Link> links = new LinkedHashSet<>();
 
     private final Map<Integer, Held> held = new TreeMap<>();
 
@@ -62,7 +102,7 @@ public final class CopyOrder {
      * @param consumers gives the infos of a stream's consumers; not asked for a stream without any
      */
     public CopyOrder(List<JsonNode> infos, Function<JsonNode, Collection<JsonNode>> consumers) {
-        this(infos, consumers, _ -> "", List.of());
+        this(infos, consumers, _ -> ONE_ACCOUNT, List.of());
     }
 
     public CopyOrder(
@@ -73,17 +113,20 @@ public final class CopyOrder {
         this.infos = infos;
         this.accountOf = accountOf;
         this.routes = routes.stream().collect(Collectors.groupingBy(Route::from));
+        this.ids = infos.stream().map(this::id).toList();
         for (int i = 0; i < infos.size(); i++) {
-            before.add(new ArrayList<>());
+            before.add(new BitSet());
             byAccount.computeIfAbsent(account(i), _ -> new ArrayList<>()).add(i);
+            byName.computeIfAbsent(ids.get(i).name, _ -> new ArrayList<>()).add(i);
         }
-        List<Edge> crossing = new ArrayList<>();
+        List<Edge> weak = new ArrayList<>();
         for (int i = 0; i < infos.size(); i++) {
             for (Edge edge : edgesOf(i)) {
-                if (account(edge.first).equals(account(edge.second))) {
-                    before.get(edge.second).add(edge.first);
+                link(edge);
+                if (edge.kind != null && !crosses(edge)) {
+                    before.get(edge.second).set(edge.first);
                 } else {
-                    crossing.add(edge);
+                    weak.add(edge);
                 }
             }
         }
@@ -93,8 +136,23 @@ public final class CopyOrder {
                 noteDeadLetters(i, consumers.apply(infos.get(i)));
             }
         }
-        // These come last, so that no account can upset the order within another.
-        crossing.forEach(this::addUnlessRing);
+        // Those between accounts come last, so that no account can upset the order within another.
+        weak.sort(Comparator.comparing(this::crosses).thenComparing(edge -> edge.kind == null));
+        weak.forEach(this::addUnlessRing);
+    }
+
+    private boolean crosses(Edge edge) {
+        return !account(edge.first).equals(account(edge.second));
+    }
+
+    private void link(Edge edge) {
+        if (edge.kind != null && edge.first != edge.second) {
+            links.add(new Link(ids.get(edge.first), ids.get(edge.second), edge.kind));
+        }
+    }
+
+    private boolean isQueue(int stream) {
+        return !config(stream).path("retention").asText("limits").equals("limits");
     }
 
     private JsonNode config(int stream) {
@@ -102,25 +160,25 @@ public final class CopyOrder {
     }
 
     private String account(int stream) {
-        return accountOf.apply(infos.get(stream));
+        return ids.get(stream).account;
     }
 
     /** What the stream's sources, mirror and republishing ask for. */
     private List<Edge> edgesOf(int stream) {
         List<Edge> edges = new ArrayList<>();
         for (JsonNode source : config(stream).path("sources")) {
-            origins(stream, source).forEach(origin -> edges.add(new Edge(origin, stream)));
+            origins(stream, source)
+                    .forEach(origin -> edges.add(new Edge(origin, stream, isQueue(origin) ? Kind.QUEUE : null)));
         }
         boolean standby = config(stream).at("/metadata/penstock.failover").asBoolean();
         for (int origin : origins(stream, config(stream).path("mirror"))) {
-            boolean catchesUp =
-                    standby || config(origin).path("retention").asText("limits").equals("limits");
-            edges.add(catchesUp ? new Edge(stream, origin) : new Edge(origin, stream));
+            boolean catchesUp = standby || !isQueue(origin);
+            edges.add(catchesUp ? new Edge(stream, origin, Kind.MIRROR) : new Edge(origin, stream, Kind.QUEUE));
         }
         String republished = config(stream).at("/republish/dest").asText();
         if (!republished.isEmpty()) {
             for (Subjects reached : reach(new Subjects(account(stream), republished))) {
-                takers(reached).forEach(receiver -> edges.add(new Edge(stream, receiver)));
+                takers(reached).forEach(receiver -> edges.add(new Edge(stream, receiver, Kind.REPUBLISH)));
             }
         }
         return edges;
@@ -138,9 +196,8 @@ public final class CopyOrder {
                         .skip(1)
                         .map(Subjects::account)
                         .collect(Collectors.toSet());
-        return accounts.stream()
-                .flatMap(account -> byAccount.getOrDefault(account, List.of()).stream())
-                .filter(i -> config(i).path("name").asText().equals(name))
+        return byName.getOrDefault(name, List.of()).stream()
+                .filter(i -> accounts.contains(account(i)))
                 .toList();
     }
 
@@ -170,7 +227,10 @@ public final class CopyOrder {
                 .toList();
         for (int receiver : receivers) {
             held.putIfAbsent(receiver, new Held(infos.get(receiver), false));
-            if (receiver != sender && !addUnlessRing(new Edge(sender, receiver))) {
+            Edge edge = new Edge(sender, receiver, Kind.DEAD_LETTER);
+            link(edge);
+            link(new Edge(receiver, sender, Kind.REDRIVE));
+            if (receiver != sender && !addUnlessRing(edge)) {
                 held.put(sender, new Held(infos.get(sender), true));
             }
         }
@@ -178,17 +238,17 @@ public final class CopyOrder {
 
     private boolean addUnlessRing(Edge edge) {
         BitSet seen = new BitSet();
-        for (Deque<Integer> open = new ArrayDeque<>(List.of(edge.first)); !open.isEmpty(); ) {
-            int next = open.remove();
+        BitSet open = new BitSet();
+        for (int next = edge.first; next >= 0; next = open.nextSetBit(0)) {
             if (next == edge.second) {
                 return false;
             }
-            if (!seen.get(next)) {
-                seen.set(next);
-                open.addAll(before.get(next));
-            }
+            seen.set(next);
+            open.or(before.get(next));
+            open.andNot(seen);
         }
-        return before.get(edge.second).add(edge.first);
+        before.get(edge.second).set(edge.first);
+        return true;
     }
 
     private List<Integer> takers(Subjects sent) {
@@ -218,11 +278,19 @@ public final class CopyOrder {
         return one.length == other.length;
     }
 
+    public StreamId id(JsonNode info) {
+        return StreamId.of(accountOf.apply(info), info);
+    }
+
+    Set<Link> links() {
+        return links;
+    }
+
     public List<Held> held() {
         return List.copyOf(held.values());
     }
 
-    /** A depth-first search, which cuts a ring of sources and republishing where it closes. */
+    /** A depth-first search, which cuts a ring of queues and republishing where it closes. */
     public List<JsonNode> all() {
         record Visit(int stream, Iterator<Integer> earlier) {}
         List<JsonNode> order = new ArrayList<>();
@@ -237,7 +305,7 @@ public final class CopyOrder {
             int next = path.element().earlier.next();
             if (!seen[next]) {
                 seen[next] = true;
-                path.push(new Visit(next, before.get(next).iterator()));
+                path.push(new Visit(next, before.get(next).stream().iterator()));
             }
         }
         return order;

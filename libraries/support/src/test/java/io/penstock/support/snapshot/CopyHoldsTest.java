@@ -10,32 +10,26 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CopyHoldsTest {
-    private final JsonNode info = JsonNodeFactory.instance.objectNode().set("state", state(5, 3));
-
-    private static JsonNode state(long last, long messages) {
-        return JsonNodeFactory.instance.objectNode().put("last_seq", last).put("messages", messages);
-    }
+    private final JsonNode info = JsonNodeFactory.instance.objectNode();
 
     private static JsonNode held(boolean held) {
         return JsonNodeFactory.instance.objectNode().put("held", held);
     }
 
-    private boolean isWhole(CopyHolds.Leaders leaders, JsonNode copied) {
+    private boolean hasLasted(CopyHolds.Leaders leaders) {
         try (CopyHolds holds = new CopyHolds(List.of(new CopyOrder.Held(info, false)), leaders)) {
-            return holds.release(info, copied);
+            return holds.release(info).isPresent();
         }
     }
 
     @Test
-    void aCopyIsInDoubtOnlyIfItsHoldHasLapsedAndMessagesHaveLeft() {
-        CopyHolds.Leaders older = (_, _) -> {
-            throw new IOException("unknown field");
-        };
-        assertThat(isWhole((_, _) -> held(true), state(5, 2))).isTrue();
-        assertThat(isWhole((_, _) -> held(false), state(9, 7))).isTrue();
-        assertThat(isWhole((_, _) -> held(false), state(6, 3))).isFalse();
-        assertThat(isWhole(older, state(5, 3))).isTrue();
-        assertThat(isWhole(older, state(5, 2))).isFalse();
+    void aHoldCountsOnlyIfItsLeaderConfirmsIt() {
+        assertThat(hasLasted((_, _) -> held(true))).isTrue();
+        assertThat(hasLasted((_, _) -> held(false))).isFalse();
+        assertThat(hasLasted((_, _) -> {
+                    throw new IOException("unknown field");
+                }))
+                .isFalse();
     }
 
     @Test

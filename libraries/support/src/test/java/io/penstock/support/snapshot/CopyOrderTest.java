@@ -133,6 +133,14 @@ class CopyOrderTest {
     }
 
     @Test
+    void aRingIsCutWhereTheOriginKeepsItsMessages() {
+        assertThat(order(
+                        "'name': 'JOBS', 'retention': 'workqueue', 'sources': [{'name': 'LOG'}]",
+                        "'name': 'LOG', 'sources': [{'name': 'JOBS'}]"))
+                .containsExactly("JOBS", "LOG");
+    }
+
+    @Test
     void aCycleOfSourcesLosesNoStream() {
         assertThat(order("'name': 'A', 'sources': [{'name': 'B'}]", "'name': 'B', 'sources': [{'name': 'A'}]"))
                 .containsExactlyInAnyOrder("A", "B");

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param wrappingKeys fingerprints of the wrapping keys; empty when the command could not see them
  * @param home the local stack's own files; null for other installations
  * @param missing what could not be backed up, with the reason
+ * @param doubts the jobs that moved during the backup and may be in no copy
  */
 public record Manifest(
         String operator,
@@ -23,7 +24,13 @@ public record Manifest(
         Part home,
         List<Usage> usage,
         List<StreamCopy> streams,
-        List<String> missing) {
+        List<String> missing,
+        List<String> doubts) {
+
+    public Manifest {
+        // Earlier releases wrote none.
+        doubts = doubts == null ? List.of() : doubts;
+    }
 
     /** @param bytes before encryption */
     public record Part(String name, long bytes) {}

@@ -6,7 +6,7 @@ import io.penstock.admin.support.AdminException;
 public final class AccountGoneException extends AdminException {
     private static final long serialVersionUID = 1L;
 
-    AccountGoneException(String account, Throwable cause) {
+    public AccountGoneException(String account, Throwable cause) {
         super("account " + account + " is deleted", cause);
     }
 }

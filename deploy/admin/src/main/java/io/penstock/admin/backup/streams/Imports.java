@@ -43,8 +43,10 @@ final class Imports {
                 }
             }
         }
-        routes.forEach(route -> byGroup.computeIfAbsent(groupOf(route.from()), _ -> new ArrayList<>())
-                .add(route));
+        routes.stream()
+                .distinct()
+                .forEach(route -> byGroup.computeIfAbsent(groupOf(route.from()), _ -> new ArrayList<>())
+                        .add(route));
     }
 
     /** A service's messages go to the exporter. */

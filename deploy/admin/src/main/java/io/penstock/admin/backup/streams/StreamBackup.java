@@ -13,6 +13,7 @@ import io.penstock.admin.backup.store.TooLargeException;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.Json;
 import io.penstock.protocol.mqtt.MqttStreams;
+import io.penstock.support.snapshot.CopyCheck;
 import io.penstock.support.snapshot.CopyHolds;
 import io.penstock.support.snapshot.CopyOrder;
 import io.penstock.support.snapshot.SnapshotReceiver;
@@ -26,10 +27,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Copies all streams into a backup. A stream that fails is noted as missing, and the others go on. */
 public final class StreamBackup {
@@ -43,6 +48,9 @@ public final class StreamBackup {
     private final AtomicLong parts = new AtomicLong();
     private final List<Place> places = new ArrayList<>();
     private final List<String> regionsAway = new ArrayList<>();
+    private final CopyCheck check = new CopyCheck();
+    private final Queue<String> doubts = new ConcurrentLinkedQueue<>();
+    private List<Account> accounts;
     private Imports imports;
 
     /**
@@ -60,9 +68,6 @@ public final class StreamBackup {
         /** Reasons by the name of a stream. */
         final Map<String, String> failed = new LinkedHashMap<>();
 
-        /** The same for streams whose copy may lack a message. */
-        final Map<String, String> doubts = new LinkedHashMap<>();
-
         /** Why the streams could not be listed, or null. */
         String unlisted;
 
@@ -74,7 +79,6 @@ public final class StreamBackup {
         void forget() {
             copied.clear();
             failed.clear();
-            doubts.clear();
         }
 
         @Override
@@ -87,7 +91,13 @@ public final class StreamBackup {
         T run(Link link) throws IOException;
     }
 
+    private interface Pass {
+        void run(GroupCopy group) throws IOException;
+    }
+
     private interface Review {
+        Review NONE = (_, _, _) -> {};
+
         void run(Place place, Link link, List<JsonNode> infos) throws IOException;
     }
 
@@ -99,6 +109,7 @@ public final class StreamBackup {
 
     /** Accounts that imports join follow one {@link CopyOrder}, across regions. */
     public void copy(List<Account> accounts) throws IOException {
+        this.accounts = accounts;
         imports = new Imports(accounts);
         for (Region region : nodes.regions()) {
             if (region.connected()) {
@@ -109,22 +120,27 @@ public final class StreamBackup {
                 regionsAway.add("all streams in " + region.name() + ": account-service reaches none of its nodes");
             }
         }
-        pass("Copying streams", (_, _, _) -> {});
+        pass("Copying streams", group -> group.copyAll(group.survey(Review.NONE), Set.of()));
     }
 
     /**
-     * Brings the list of streams and their configurations to the present. The control plane's database has notes on
-     * streams, so call this right after its snapshot.
+     * Brings the list of streams and their configurations to the present, and copies again what may lack a job. The control
+     * plane's database has notes on streams, so call this right after its snapshot.
+     *
+     * @param present the accounts as they are now, whose new imports count too
      */
-    public void catchUp() throws IOException {
-        pass("Looking for streams that changed meanwhile", StreamBackup::noteChanges);
+    public void catchUp(List<Account> present) throws IOException {
+        imports = new Imports(Stream.concat(accounts.stream(), present.stream()).toList());
+        pass("Looking for streams that changed meanwhile", GroupCopy::catchUp);
     }
 
-    private static void noteChanges(Place place, Link link, List<JsonNode> infos) throws IOException {
+    private void noteChanges(Place place, Link link, List<JsonNode> infos) throws IOException {
         Map<String, JsonNode> now = new HashMap<>();
         infos.forEach(info -> now.put(name(info), info));
         for (Copied before : List.copyOf(place.copied.values())) {
             String name = before.copy().name();
+            CopyOrder.StreamId id =
+                    new CopyOrder.StreamId(place.account, name, before.copy().created());
             // A deletion between two pages of a list hides another stream, so absence is confirmed.
             Optional<JsonNode> info = now.containsKey(name) || place.failed.containsKey(name)
                     ? Optional.ofNullable(now.get(name))
@@ -135,26 +151,26 @@ public final class StreamBackup {
                 if (changed && config.path("sealed").asBoolean()) {
                     // A sealed stream claims to be whole, so it is copied again.
                     place.copied.remove(name);
+                    check.dropped(id);
                 } else if (changed) {
                     place.copied.put(
                             name, new Copied(before.copy().withConfig(config), before.configHash(), before.state()));
                 }
             } else if (!place.failed.containsKey(name)) {
                 place.copied.remove(name);
-                place.doubts.remove(name);
+                check.gone(id);
             }
         }
     }
 
-    /** Copies every stream that is not copied yet. */
-    private void pass(String phase, Review review) throws IOException {
+    private void pass(String phase, Pass pass) throws IOException {
         Map<String, List<Place>> groups = places.stream()
                 .filter(place -> place.unlisted == null)
                 .collect(Collectors.groupingBy(
                         place -> imports.groupOf(place.account), LinkedHashMap::new, Collectors.toList()));
         workers.each(phase, groups.values(), group -> {
             try (GroupCopy copy = new GroupCopy(group)) {
-                copy.run(review);
+                pass.run(copy);
             } catch (UncheckedIOException e) {
                 throw e.getCause();
             }
@@ -177,30 +193,63 @@ public final class StreamBackup {
             this.group = group;
         }
 
-        void run(Review review) throws IOException {
+        /** The accounts that are not deleted. */
+        private List<String> accountIds() {
+            return group.stream()
+                    .map(place -> place.account)
+                    .filter(account -> !gone.contains(account))
+                    .distinct()
+                    .toList();
+        }
+
+        CopyOrder survey(Review review) throws IOException {
             List<JsonNode> infos = new ArrayList<>();
             for (Place place : group) {
                 for (JsonNode info :
-                        at(place, link -> listNew(place, link, review)).orElse(List.of())) {
+                        at(place, link -> list(place, link, review)).orElse(List.of())) {
                     infos.add(info);
                     where.put(info, place);
                 }
             }
             CopyOrder order =
                     new CopyOrder(infos, this::consumers, this::accountOf, imports.around(group.getFirst().account));
-            Map<String, List<CopyOrder.Held>> held =
-                    order.held().stream().collect(Collectors.groupingBy(stream -> accountOf(stream.info())));
-            for (JsonNode info : order.all()) {
+            check.listed(accountIds(), order);
+            return order;
+        }
+
+        /** Streams get one more copy at most, because a tenant's busy ring must not keep the backup from ending. */
+        void catchUp() throws IOException {
+            CopyOrder order = survey(StreamBackup.this::noteChanges);
+            if (copyAll(order, check.joined(check.risks(accountIds())))) {
+                survey(Review.NONE);
+            }
+            check.risks(accountIds())
+                    .forEach(link -> doubts.add("account " + link.receiver().account() + ": " + link.risk()));
+        }
+
+        /** Copies these streams and all that have no copy yet. Returns false if there are none. */
+        boolean copyAll(CopyOrder order, Set<CopyOrder.StreamId> again) throws IOException {
+            Predicate<JsonNode> isDue = info -> !where.get(info).failed.containsKey(name(info))
+                    && (!where.get(info).copied.containsKey(name(info)) || again.contains(order.id(info)));
+            Map<String, List<CopyOrder.Held>> held = order.held().stream()
+                    .filter(stream -> isDue.test(stream.info()))
+                    .collect(Collectors.groupingBy(stream -> accountOf(stream.info())));
+            List<JsonNode> due = order.all().stream().filter(isDue).toList();
+            for (JsonNode info : due) {
                 Place place = where.get(info);
                 if (held.containsKey(place.account)) {
                     holds.put(place.account, new CopyHolds(held.remove(place.account), this::askLeader));
                 }
-                Copied copied = at(place, link -> copyNew(place, link, info)).orElse(null);
-                CopyHolds own = holds.get(place.account);
-                if (own != null && !own.release(info, copied == null ? info.path("state") : copied.state())) {
-                    place.doubts.put(name(info), CopyHolds.LAPSED);
+                Optional<Copied> copied = at(place, link -> copyOrNote(place, link, info));
+                Optional<CopyOrder.Held> hold =
+                        Optional.ofNullable(holds.get(place.account)).flatMap(own -> own.release(info));
+                if (copied.isPresent()) {
+                    check.copied(order.id(info), copied.get().state(), hold);
+                } else if (!place.copied.containsKey(name(info))) {
+                    check.gone(order.id(info));
                 }
             }
+            return !due.isEmpty();
         }
 
         private String accountOf(JsonNode info) {
@@ -243,7 +292,9 @@ public final class StreamBackup {
             Place place = where.get(info);
             Link link = holdLinks.computeIfAbsent(place, _ -> nodes.link(place.account, place.region));
             try {
-                return link.retrying(() -> link.api("STREAM.SNAPSHOT." + name(info), body));
+                return link.retrying(() -> askOnce(link, info, body));
+            } catch (AccountGoneException e) {
+                throw new IOException(e);
             } finally {
                 if (body.at("/hold/seconds").asInt() == 0) {
                     link.close();
@@ -263,13 +314,25 @@ public final class StreamBackup {
         }
     }
 
-    private static List<JsonNode> listNew(Place place, Link link, Review review) throws IOException {
+    /** A refusal is an answer. A node of 0.6 refuses each time, and waiting for it would hold up the backup. */
+    private static JsonNode askOnce(Link link, JsonNode info, ObjectNode body) throws IOException {
+        try {
+            return link.api("STREAM.SNAPSHOT." + name(info), body);
+        } catch (BrokerException e) {
+            if (e.code() == 0) {
+                throw e;
+            }
+            return Json.object();
+        }
+    }
+
+    private static List<JsonNode> list(Place place, Link link, Review review) throws IOException {
         try {
             List<JsonNode> infos = list(place, link);
             review.run(place, link, infos);
-            return infos.stream()
-                    .filter(info -> !place.copied.containsKey(name(info)) && !place.failed.containsKey(name(info)))
-                    .toList();
+            // A list can name a stream twice if another is created between its pages.
+            Set<String> names = new HashSet<>();
+            return infos.stream().filter(info -> names.add(name(info))).toList();
         } catch (BrokerException e) {
             place.unlisted = e.getMessage();
             return List.of();
@@ -294,15 +357,14 @@ public final class StreamBackup {
         return infos;
     }
 
-    /** Null if nothing was copied. */
-    private Copied copyNew(Place place, Link link, JsonNode info) throws IOException {
+    /** Null if nothing was copied. An earlier copy then stays. */
+    private Copied copyOrNote(Place place, Link link, JsonNode info) throws IOException {
         String name = name(info);
-        if (place.copied.containsKey(name)) {
-            return null;
-        }
         String part = "stream-%06d".formatted(parts.incrementAndGet());
         try {
-            place.copied.put(name, link.retrying(() -> copyInTurn(place, link, info, part)));
+            Copied copied = link.retrying(() -> copyInTurn(place, link, info, part));
+            place.copied.put(name, copied);
+            return copied;
         } catch (TooLargeException e) {
             place.failed.put(name, e.getMessage());
         } catch (BrokerException e) {
@@ -310,7 +372,7 @@ public final class StreamBackup {
                 place.failed.put(name, e.getMessage());
             }
         }
-        return place.copied.get(name);
+        return null;
     }
 
     private Copied copyInTurn(Place place, Link link, JsonNode info, String partName) throws IOException {
@@ -353,6 +415,11 @@ public final class StreamBackup {
                 .toList();
     }
 
+    /** The jobs that may be in no copy. A tenant can cause these, so they do not make the backup incomplete. */
+    public List<String> doubts() {
+        return List.copyOf(doubts);
+    }
+
     /** What is not in the backup, and why. */
     public List<String> missing() {
         List<String> missing = new ArrayList<>(regionsAway);
@@ -360,8 +427,6 @@ public final class StreamBackup {
             if (place.unlisted != null) {
                 missing.add("streams of " + place + ": " + place.unlisted);
             }
-            place.doubts.forEach(
-                    (name, reason) -> missing.add("part of stream " + name + " of " + place + ": " + reason));
             place.failed.forEach((name, reason) -> {
                 if (!place.copied.containsKey(name)) {
                     missing.add("stream " + name + " of " + place + ": " + reason);

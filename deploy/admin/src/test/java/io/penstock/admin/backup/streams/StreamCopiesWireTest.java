@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Connection;
 import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.penstock.admin.backup.archive.Backup;
 import io.penstock.admin.backup.archive.BackupKey;
 import io.penstock.admin.backup.archive.Catalog;
@@ -30,9 +33,12 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -82,12 +88,20 @@ class StreamCopiesWireTest {
 
     /** Runs the action when the first stream is frozen, and before any other is. */
     private void afterFirstStream(Path folder, Executable action) throws IOException {
+        afterStreams(folder, Map.of(1, action));
+    }
+
+    /** Runs each action when the copy of its number is frozen. */
+    private void afterStreams(Path folder, Map<Integer, Executable> actions) throws IOException {
+        Map<Integer, Executable> left = new HashMap<>(actions);
         Store files = new FolderStore(folder);
         backup = begin((Store) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Store.class}, (_, method, arguments) -> {
-                    if (Arrays.toString(arguments).contains("stream-000001") && !acted) {
-                        acted = true;
-                        action.execute();
+                    for (int copy : List.copyOf(left.keySet())) {
+                        if (Arrays.toString(arguments).contains("stream-%06d".formatted(copy))) {
+                            acted = true;
+                            left.remove(copy).execute();
+                        }
                     }
                     return method.invoke(files, arguments);
                 }));
@@ -100,6 +114,7 @@ class StreamCopiesWireTest {
 
     @AfterEach
     void close() throws IOException {
+        TENANT.deleted = false;
         deleteAll();
         link.close();
     }
@@ -152,7 +167,7 @@ class StreamCopiesWireTest {
         link.api("STREAM.DELETE.ANEW", json("{}"));
         stream("CREATE", "ANEW", "");
 
-        streams.catchUp();
+        streams.catchUp(List.of());
 
         assertThat(streams.missing()).isEmpty();
         assertThat(streams.copies())
@@ -228,20 +243,159 @@ class StreamCopiesWireTest {
         assertThat(at("DEAD", "/state/messages")).isEqualTo("0");
     }
 
+    private void makeARing() throws IOException {
+        stream(
+                "CREATE",
+                "A",
+                ",'retention':'workqueue','subjects':['a'],'sources':[{'name':'B','filter_subject':'b'}]");
+        stream(
+                "CREATE",
+                "B",
+                ",'retention':'workqueue','subjects':['b'],'sources':[{'name':'A','filter_subject':'a'}]");
+    }
+
+    private void passAJob(String subject, String sender) throws IOException {
+        long jobs = Long.parseLong(at(sender, "/state/messages"));
+        publish(subject);
+        await().until(() -> Long.parseLong(at(sender, "/state/messages")) == jobs);
+    }
+
+    private List<StreamCopy> wholeBackup() throws IOException {
+        StreamBackup streams = copy(nodes);
+        streams.catchUp(List.of());
+        assertThat(streams.missing()).isEmpty();
+        assertThat(streams.doubts()).isEmpty();
+        return streams.copies();
+    }
+
     @Test
-    void aLapsedHoldMakesTheBackupIncompleteUnlessItsStreamWasReplaced(@TempDir Path folder) throws Exception {
-        makeADeadLetter();
-        link.api("STREAM.PURGE.DEAD", json("{}"));
+    void aJobThatCrossesARingOfQueuesDuringTheBackupIsInIt(@TempDir Path folder) throws IOException {
+        makeARing();
+        afterFirstStream(folder, () -> passAJob("a", "A"));
+
+        assertThat(wholeBackup())
+                .extracting(StreamCopy::name, StreamCopy::messages)
+                .containsExactly(tuple("B", 1L), tuple("A", 0L));
+    }
+
+    @Test
+    void aRingThatStaysBusyIsNamedAndTheBackupIsNotIncomplete(@TempDir Path folder) throws IOException {
+        makeARing();
+        afterStreams(folder, Map.of(1, () -> passAJob("a", "A"), 3, () -> passAJob("a", "A")));
+        StreamBackup streams = copy(nodes);
+
+        streams.catchUp(List.of());
+
+        assertThat(streams.doubts())
+                .containsExactly("account a: a job that A passed to B meanwhile may be in neither copy");
+        assertThat(streams.missing()).isEmpty();
+    }
+
+    @Test
+    void aTenantsOwnRestoresDoNotKeepTheBackupOut() throws Exception {
+        stream("CREATE", "S", "");
+        Options device = Options.builder()
+                .server(server.url())
+                .authHandler(Nats.staticCredentials(
+                        TENANT.devicePassword.toCharArray(),
+                        TENANT.account("a").seed().toCharArray()))
+                .build();
+        try (Link own = new Link(() -> connect(device), "$JS.API.", Duration.ZERO)) {
+            List<String> uploads = new ArrayList<>();
+            for (int i = 0; i < 8; i++) {
+                uploads.add(own.api("STREAM.RESTORE.R" + i, json("{'config':{'name':'R" + i + "'}}"))
+                        .path("deliver_subject")
+                        .asText());
+            }
+
+            List<String> missing = copy(nodes).missing();
+
+            for (String upload : uploads) {
+                own.connection().request(upload, new byte[0], Link.ANSWER);
+            }
+            assertThat(missing).isEmpty();
+        }
+    }
+
+    private static Connection connect(Options options) throws IOException {
+        try {
+            return Nats.connect(options);
+        } catch (InterruptedException e) {
+            throw new IOException(e);
+        }
+    }
+
+    @Test
+    void aQueueThatIsDrainedIntoACopiedStreamLosesNoJob(@TempDir Path folder) throws IOException {
+        stream("CREATE", "ALL", "");
+        stream("CREATE", "Q", ",'retention':'workqueue'");
+        publish("Q");
         afterFirstStream(folder, () -> {
-            link.api("STREAM.DELETE.DEAD", json("{}"));
-            stream("CREATE", "DEAD", "");
+            stream("UPDATE", "ALL", ",'sources':[{'name':'Q'}]");
+            await().until(() -> at("Q", "/state/messages").equals("0"));
         });
 
-        StreamBackup streams = copy(nodes);
-        assertThat(streams.missing()).singleElement().asString().startsWith("part of stream DEAD");
+        assertThat(wholeBackup())
+                .extracting(StreamCopy::name, StreamCopy::messages)
+                .containsExactlyInAnyOrder(tuple("ALL", 1L), tuple("Q", 0L));
+    }
 
-        streams.catchUp();
-        assertThat(streams.missing()).isEmpty();
+    @Test
+    void aSenderThatIsDeletedAfterItsCopyLeavesItsJobsInTheBackup() throws Exception {
+        stream("CREATE", "DEAD", "");
+        stream("CREATE", "Q", ",'retention':'workqueue'");
+        consumer("Q", "Q", "DEAD");
+        publish("Q");
+        StreamBackup streams = copy(nodes);
+        next("Q").term();
+        await().until(() -> at("Q", "/state/messages").equals("0"));
+        link.api("STREAM.DELETE.Q", json("{}"));
+
+        streams.catchUp(List.of());
+
+        assertThat(streams.copies())
+                .extracting(StreamCopy::name, StreamCopy::messages)
+                .containsExactly(tuple("DEAD", 1L));
+    }
+
+    @Test
+    void aMirrorThatIsCreatedDuringTheBackupIsNotAheadOfItsOrigin() throws IOException {
+        stream("CREATE", "O", "");
+        StreamBackup streams = copy(nodes);
+        publish("O");
+        stream("CREATE", "M", ",'mirror':{'name':'O'}");
+        await().until(() -> at("M", "/state/messages").equals("1"));
+
+        streams.catchUp(List.of());
+
+        assertThat(streams.copies())
+                .extracting(StreamCopy::name, StreamCopy::messages)
+                .containsExactlyInAnyOrder(tuple("M", 1L), tuple("O", 1L));
+    }
+
+    @Test
+    void anAccountThatIsDeletedWhileItsStreamsAreHeldDoesNotFailTheBackup(@TempDir Path folder) throws Exception {
+        makeADeadLetter();
+        stream("CREATE", "Z_DEAD", "");
+        stream("CREATE", "Z", "");
+        consumer("Z", "Z", "Z_DEAD");
+        afterFirstStream(folder, () -> TENANT.deleted = true);
+
+        assertThat(copy(nodes).missing()).isEmpty();
+    }
+
+    @Test
+    void aTenantsMetadataDoesNotStopTheRestore() throws IOException {
+        String full = "x".repeat((128 << 10) - 1);
+        stream("CREATE", "FULL", ",'republish':{'src':'FULL','dest':'x'},'metadata':{'k':'" + full + "'}");
+        stream("CREATE", "SEALED", "");
+        stream("UPDATE", "SEALED", ",'sealed':true,'metadata':{'penstock.awaits_restore':'true'}");
+        List<StreamCopy> copies = copy(nodes).copies();
+        deleteAll();
+
+        restore(copies);
+
+        assertThat(at("FULL", "/config/metadata/k")).isEqualTo(full);
     }
 
     @Test

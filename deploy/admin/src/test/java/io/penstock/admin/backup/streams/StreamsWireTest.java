@@ -145,7 +145,7 @@ class StreamsWireTest {
     void findsAFirstStreamThatWasCreatedDuringTheBackup() throws IOException {
         StreamBackup streams = copy();
         create("FIRST");
-        streams.catchUp();
+        streams.catchUp(List.of());
 
         assertThat(streams.copies()).extracting(Manifest.StreamCopy::name).containsExactly("FIRST");
     }
@@ -240,7 +240,7 @@ class StreamsWireTest {
                 }
             }
             StreamBackup streams = copy();
-            streams.catchUp();
+            streams.catchUp(List.of());
             assertThat(streams.missing()).isEmpty();
             deleteMqtt();
 
@@ -324,7 +324,7 @@ class StreamsWireTest {
         create("SMALL");
         link.ask("LARGE", new byte[2_000], Link.ANSWER);
         StreamBackup streams = copy();
-        streams.catchUp();
+        streams.catchUp(List.of());
 
         assertThat(streams.missing()).containsExactly("stream LARGE of account a in local: too large");
         assertThat(streams.copies()).extracting(Manifest.StreamCopy::name).containsExactly("SMALL");

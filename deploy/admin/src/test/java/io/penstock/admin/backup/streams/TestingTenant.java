@@ -1,5 +1,6 @@
 package io.penstock.admin.backup.streams;
 
+import io.penstock.admin.backup.service.AccountGoneException;
 import io.penstock.admin.backup.service.Installation;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountLimits;
@@ -29,6 +30,10 @@ final class TestingTenant implements Nodes.Logins {
     final String devicePassword;
     final Installation.Account a;
     final Installation.Account b;
+
+    /** Whether logins fail as those of a deleted account do. */
+    volatile boolean deleted;
+
     private final Installation.Credential manager;
     private final Installation.Credential importer;
 
@@ -94,6 +99,9 @@ final class TestingTenant implements Nodes.Logins {
 
     @Override
     public Installation.Credential account(String id) {
+        if (deleted) {
+            throw new AccountGoneException(id, null);
+        }
         return id.equals("b") ? importer : manager;
     }
 

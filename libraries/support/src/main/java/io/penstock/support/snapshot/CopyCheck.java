@@ -1,0 +1,155 @@
+package io.penstock.support.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.penstock.support.snapshot.CopyOrder.Held;
+import io.penstock.support.snapshot.CopyOrder.Link;
+import io.penstock.support.snapshot.CopyOrder.StreamId;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds the links that a message may have crossed after its receiver was copied and before its sender was. That happens in a
+ * ring, when a hold lapses, and when streams are connected, created or deleted during the copy. Moments count the calls.
+ * Pure and thread-safe.
+ */
+public final class CopyCheck {
+    private static final long NEVER = Long.MAX_VALUE;
+    private static final JsonNode UNKNOWN = MissingNode.getInstance();
+
+    private static final class History {
+        /** Those of which the stream is the sender or the receiver. */
+        final Set<Link> links = new LinkedHashSet<>();
+
+        /** The listed states by their moments. */
+        final TreeMap<Long, JsonNode> listed = new TreeMap<>();
+
+        long copiedAt = NEVER;
+        JsonNode copy = UNKNOWN;
+        boolean gone;
+
+        /** The hold that was in force from {@link #heldSince} until the copy, or null. */
+        Held hold;
+
+        long heldSince;
+
+        JsonNode now() {
+            return listed.isEmpty() ? UNKNOWN : listed.lastEntry().getValue();
+        }
+    }
+
+    private final Map<String, Map<StreamId, History>> accounts = new HashMap<>();
+    private long moment;
+
+    private Map<StreamId, History> of(String account) {
+        return accounts.computeIfAbsent(account, _ -> new LinkedHashMap<>());
+    }
+
+    private History of(StreamId stream) {
+        return of(stream.account()).computeIfAbsent(stream, _ -> new History());
+    }
+
+    /** Notes the streams that these accounts have now, and their links. Earlier links still count. */
+    public synchronized void listed(Collection<String> listedAccounts, CopyOrder order) {
+        moment++;
+        listedAccounts.forEach(account -> of(account).values().forEach(stream -> stream.listed.put(moment, UNKNOWN)));
+        order.all().forEach(info -> of(order.id(info)).listed.put(moment, info.path("state")));
+        for (Link link : order.links()) {
+            of(link.sender()).links.add(link);
+            of(link.receiver()).links.add(link);
+        }
+    }
+
+    /** @param hold what {@link CopyHolds#release} has returned */
+    public synchronized void copied(StreamId id, JsonNode state, Optional<Held> hold) {
+        History stream = of(id);
+        stream.copiedAt = ++moment;
+        stream.copy = state;
+        stream.hold = hold.orElse(null);
+        stream.heldSince = stream.listed.isEmpty() ? NEVER : stream.listed.lastKey();
+    }
+
+    /** The stream is deleted, and has no copy. It may have passed on all its messages until now. */
+    public synchronized void gone(StreamId id) {
+        copied(id, UNKNOWN, Optional.empty());
+        of(id).gone = true;
+    }
+
+    /** The stream's copy is dropped, and it will get another. */
+    public synchronized void dropped(StreamId id) {
+        History stream = of(id);
+        stream.copiedAt = NEVER;
+        stream.hold = null;
+    }
+
+    /** No further stream of the account will be copied, so those without a copy lack all that they have received. */
+    public synchronized void finished(String account) {
+        of(account).values().stream().filter(stream -> stream.copiedAt == NEVER).forEach(stream -> stream.copiedAt = 0);
+    }
+
+    /** One link for each stream of these accounts whose copy may lack something. It goes by the last listing. */
+    public synchronized List<Link> risks(Collection<String> checkedAccounts) {
+        return checkedAccounts.stream()
+                .flatMap(account -> of(account).entrySet().stream())
+                .flatMap(stream -> stream.getValue().links.stream()
+                        .filter(link -> link.receiver().equals(stream.getKey()) && mayBeCrossed(link))
+                        .limit(1))
+                .toList();
+    }
+
+    private boolean mayBeCrossed(Link link) {
+        History sender = of(link.sender());
+        History receiver = of(link.receiver());
+        boolean grew = receiver.now().isMissingNode() || last(receiver.now()) != last(receiver.copy);
+        if (receiver.gone || receiver.copiedAt >= sender.copiedAt || !grew) {
+            return false;
+        }
+        boolean held = sender.hold != null && sender.heldSince < receiver.copiedAt;
+        JsonNode state = sender.copiedAt == NEVER ? sender.now() : sender.copy;
+        boolean sent = state.isMissingNode() || last(state) > 0;
+        return switch (link.kind()) {
+            case MIRROR -> last(state) > last(receiver.copy);
+            case REPUBLISH -> sent;
+            case DEAD_LETTER -> sent && !(held && sender.hold.deadLetters());
+            case QUEUE -> removedSince(sender, receiver.copiedAt, state);
+            case REDRIVE -> !held && removedSince(sender, receiver.copiedAt, state);
+        };
+    }
+
+    private static boolean removedSince(History stream, long since, JsonNode state) {
+        // The first listing has the moment 1.
+        Map.Entry<Long, JsonNode> before = stream.listed.floorEntry(Math.max(since, 1));
+        return state.isMissingNode() || removed(state) != (before == null ? 0 : removed(before.getValue()));
+    }
+
+    private static long last(JsonNode state) {
+        return state.path("last_seq").asLong();
+    }
+
+    private static long removed(JsonNode state) {
+        return last(state) - state.path("messages").asLong();
+    }
+
+    /** The streams that links join to these. A new copy of one would put its other links out of order, so all need one. */
+    public synchronized Set<StreamId> joined(List<Link> risks) {
+        Set<StreamId> joined = risks.stream().map(Link::receiver).collect(Collectors.toCollection(HashSet::new));
+        for (Deque<StreamId> open = new ArrayDeque<>(joined); !open.isEmpty(); ) {
+            for (Link link : of(open.remove()).links) {
+                Stream.of(link.sender(), link.receiver()).filter(joined::add).forEach(open::add);
+            }
+        }
+        return joined;
+    }
+}

@@ -1,0 +1,79 @@
+package io.penstock.support.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.support.snapshot.CopyOrder.Held;
+import io.penstock.support.snapshot.CopyOrder.Link;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The stream JOBS sends its dead letters to DEAD. OTHER has no links. */
+class CopyCheckTest {
+    private static final List<String> ACCOUNTS = List.of(CopyOrder.ONE_ACCOUNT);
+
+    private final CopyCheck check = new CopyCheck();
+
+    private static JsonNode stream(String name, long last, long messages) {
+        ObjectNode info = JsonNodeFactory.instance.objectNode();
+        info.putObject("config").put("name", name).putArray("subjects").add(name);
+        info.putObject("state").put("last_seq", last).put("messages", messages).put("consumer_count", 1);
+        return info;
+    }
+
+    private void list(boolean deadLetters, JsonNode jobs, JsonNode dead) {
+        ObjectNode consumer = JsonNodeFactory.instance.objectNode();
+        consumer.putObject("config").putObject("metadata").put("penstock.dead_letter_subject", "DEAD");
+        check.listed(
+                ACCOUNTS,
+                new CopyOrder(
+                        List.of(jobs, dead, stream("OTHER", 0, 0)),
+                        info -> deadLetters && info.equals(jobs) ? List.of(consumer) : List.of()));
+    }
+
+    private void copy(JsonNode info, boolean held) {
+        check.copied(
+                CopyOrder.StreamId.of(CopyOrder.ONE_ACCOUNT, info),
+                info.path("state"),
+                held ? Optional.of(new Held(info, false)) : Optional.empty());
+    }
+
+    private List<String> risks() {
+        return check.risks(ACCOUNTS).stream().map(Link::risk).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 0, 2, 1", "true, 0, 2, 0", "false, 1, 2, 0", "false, 0, 1, 0"})
+    void aRedriveIsARiskOnlyIfItsHoldLapsedALetterLeftAndTheQueueGrew(
+            boolean held, int lettersLeft, int lastJob, int risks) {
+        list(true, stream("JOBS", 1, 0), stream("DEAD", 1, 1));
+        copy(stream("JOBS", 1, 0), false);
+        copy(stream("DEAD", 1, lettersLeft), held);
+        list(true, stream("JOBS", lastJob, 0), stream("DEAD", 1, 0));
+
+        assertThat(risks()).hasSize(risks);
+    }
+
+    @Test
+    void deadLettersThatBeginDuringTheCopyAreARiskUntilBothStreamsAreCopiedAgain() {
+        list(false, stream("JOBS", 1, 1), stream("DEAD", 0, 0));
+        copy(stream("DEAD", 0, 0), false);
+        copy(stream("JOBS", 1, 0), true);
+        list(true, stream("JOBS", 1, 0), stream("DEAD", 1, 1));
+
+        assertThat(risks()).containsExactly("a job that JOBS passed to DEAD meanwhile may be in neither copy");
+        assertThat(check.joined(check.risks(ACCOUNTS)))
+                .extracting(CopyOrder.StreamId::name)
+                .containsExactlyInAnyOrder("JOBS", "DEAD");
+
+        copy(stream("JOBS", 1, 0), false);
+        copy(stream("DEAD", 1, 1), true);
+        list(true, stream("JOBS", 9, 0), stream("DEAD", 5, 0));
+        assertThat(risks()).isEmpty();
+    }
+}
