@@ -19,7 +19,7 @@ public enum PublishFailure {
     /** The chunks that a leaf link has brought are not those of the object's description. */
     BROKEN_UPLOAD(JsError.STREAM_STORE_FAILED.of("the object's chunks did not cross the leaf link whole and in order")),
     /** A leader may have taken the publish, and did not answer. */
-    UNCONFIRMED(OwnError.PUBLISH_UNCONFIRMED.of("the stream did not confirm the message, which may be stored"));
+    UNCONFIRMED(OwnError.UNCONFIRMED.of("the stream did not confirm the message, which may be stored"));
 
     private final String json;
 

@@ -38,7 +38,7 @@ final class RepublishedMessage implements InboundMessage {
             JsError.STORAGE_RESOURCES_EXCEEDED.code(),
             JsError.NO_LIMITS.code(),
             OwnError.SCHEMA_UNAVAILABLE.code(),
-            OwnError.PUBLISH_UNCONFIRMED.code(),
+            OwnError.UNCONFIRMED.code(),
             OwnError.PRODUCER_OUT_OF_ORDER.code());
 
     private final InboundMessage message;

@@ -132,8 +132,39 @@ class LaggingDeletionTest {
     void aDeletionIsNotConfirmedIfTheOnlyNodeIsCutOffBeforeItHearsOfIt() {
         createOnALaggingNode(1, 60 * SECOND);
         var _ = cluster.nodes.loop(leader.name).schedule(2 * SECOND, () -> cluster.isolate(leader.name));
+        cluster.router.systemEvents.clear();
+        List<String> advisories = new ArrayList<>();
+        var _ = cluster.client.subscribe(
+                "$JS.EVENT.ADVISORY.STREAM.DELETED.*", message -> advisories.add(message.subject()));
 
-        assertThat(Answers.error(cluster.api("STREAM.DELETE." + name, ""))).isEqualTo(10194);
+        JsonNode answer = cluster.api("STREAM.DELETE." + name, "");
+
+        assertThat(Answers.error(answer)).isEqualTo(19050);
+        assertThat(answer.at("/error/description").asText()).startsWith("the stream is deleted, but " + leader.name);
+        assertThat(Answers.error(cluster.api("STREAM.DELETE." + name, ""))).isEqualTo(10059);
+        assertThat(advisories).hasSize(1);
+        assertThat(cluster.router.systemEvents)
+                .map(event -> TestingSimNode.json(event).at("/error/err_code").asInt())
+                .containsExactly(0, 10059);
+    }
+
+    @Test
+    void aPauseOfTheOnlyNodeOnlyDelaysTheDeletion() {
+        createAwayFromTheMetadataLeader(1);
+        cluster.nodes.pause(leader.name, 3 * SECOND);
+
+        assertThat(Answers.error(cluster.api("STREAM.DELETE." + name, ""))).isZero();
+    }
+
+    @Test
+    void theStreamOfAStoppedNodeIsDeletedAndStaysSo() {
+        createAwayFromTheMetadataLeader(1);
+        cluster.crash(leader.name, false);
+
+        assertThat(Answers.error(cluster.api("STREAM.DELETE." + name, ""))).isZero();
+        cluster.restart(leader.name);
+        cluster.nodes.run(10 * SECOND);
+        assertThat(cluster.members.get(leader.name).host.stream(name)).isNull();
     }
 
     @Test

@@ -31,12 +31,14 @@ import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.Objects;
@@ -319,28 +321,33 @@ public final class ClusterChanges {
 
     /** The account's next change waits, so that the old leader takes no publish for a new stream of the same name. */
     private void finishDelete(StreamChange change, StreamAssignment stream, boolean audited) {
-        ApiCall call = change.call();
-        Runnable success = () -> {
-            if (audited) {
-                Responder.successWithoutEvent(call, DELETE);
-            } else {
-                Responder.success(call, DELETE);
-            }
-            call.account().advisories().stream("DELETED", stream.stream(), "delete");
-        };
         // A replicated stream's leader loses its lease if it is cut off. A stream's only node has none.
         String only = SoloNames.node(stream.group());
+        Runnable success = () -> answerDelete(change.call(), stream, null, audited);
         Runnable answer = only == null ? new BoundedWait(hosts.control().loop(), success) : success;
         lists.awaitUnserved(stream, unserved -> {
             change.end();
             if (unserved || only == null) {
                 answer.run();
             } else {
-                String cause = only
-                        + " is unreachable or slow, and serves the stream until it has caught up with the deletion";
-                Responder.error(call, DELETE, JsError.STREAM_OFFLINE_REASON.of(cause));
+                ApiError open = OwnError.UNCONFIRMED.of("the stream is deleted, but " + only
+                        + " has not confirmed that and may serve it until it is back");
+                answerDelete(change.call(), stream, open, audited);
             }
         });
+    }
+
+    /** @param unconfirmed the answer in place of success, or null */
+    private static void answerDelete(ApiCall call, StreamAssignment stream, ApiError unconfirmed, boolean audited) {
+        if (unconfirmed == null) {
+            Responder.successWithoutEvent(call, DELETE);
+        } else {
+            Responder.errorWithoutEvent(call, DELETE, unconfirmed);
+        }
+        if (!audited && !call.isPart()) {
+            AuditEvents.answered(call, null);
+        }
+        call.account().advisories().stream("DELETED", stream.stream(), "delete");
     }
 
     void removePeer(ApiCall call, String type, String name) throws InvalidJsonException {

@@ -116,7 +116,7 @@ public final class StreamLists {
         rpc.ask(
                 only,
                 new PeerRequest.StreamInfos(stream.account(), List.of()),
-                TIMEOUT,
+                Duration.ofMillis(ClusterTimeouts.REQUEST_WAIT_MILLIS),
                 (infos, _) -> done.accept(infos != null || hasEnded(only) ? List.of() : List.of(only)));
     }
 

@@ -74,6 +74,11 @@ public final class Responder {
         reply(call, null, Headers.NONE, answer(type, null, asAsked(call, fields)));
     }
 
+    /** An error for a change that was made, and whose audit event says so. */
+    public static void errorWithoutEvent(ApiCall call, String type, ApiError error) {
+        reply(call, error, Headers.NONE, error(type, error));
+    }
+
     /** Tells why a record was refused; not that the stream is gone, in a cluster: who has it, or the metadata, knows. */
     public static void refused(ApiCall call, String type, ApplyResult.Refused refused) {
         if (refused != ApplyResult.GONE || !call.account().host().clustered()) {
