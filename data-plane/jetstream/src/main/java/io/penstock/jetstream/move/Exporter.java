@@ -1,5 +1,6 @@
 package io.penstock.jetstream.move;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.LargeAnswers;
@@ -94,7 +95,9 @@ public final class Exporter {
     }
 
     private CompletionStage<byte[]> encode(StreamMachine stream) {
-        Supplier<byte[]> rest = StreamCopy.rest(stream);
+        // Only a stream without a log of its messages has new kinds of state before all nodes are upgraded.
+        boolean early = stream.isVolatile() && !group.supports(ClusterFeature.SAFE_DEFAULTS);
+        Supplier<byte[]> rest = early ? StreamCopy.restForLastRelease(stream) : StreamCopy.rest(stream);
         if (stream.encodedBytes() <= StatePart.MAX_BYTES) {
             return CompletableFuture.completedFuture(rest.get());
         }

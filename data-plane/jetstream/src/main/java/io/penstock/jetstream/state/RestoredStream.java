@@ -189,7 +189,7 @@ public final class RestoredStream {
         out.varint(firstSequence).varint(lastSequence).varint(lastTimestampNanos);
         // Nothing was sent that is missing here.
         out.varint(0);
-        return StreamCopy.withState(out, scratch, true).get();
+        return StreamCopy.withState(out, scratch, true, StreamCopy::moves).get();
     }
 
     /** The body of a record that brings messages: how one message is added to it. */

@@ -14,6 +14,7 @@ import io.penstock.storage.StreamStore;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -62,6 +63,15 @@ public final class StreamCopy {
 
     /** Freezes the state beside the messages, to be encoded by any thread. */
     public static Supplier<byte[]> rest(StreamMachine stream) {
+        return rest(stream, StreamCopy::moves);
+    }
+
+    /** As {@link #rest}, without the kinds of state that a node of the last release cannot read. */
+    public static Supplier<byte[]> restForLastRelease(StreamMachine stream) {
+        return rest(stream, kind -> moves(kind) && kind.format() <= StateKind.EPOCHS.format());
+    }
+
+    private static Supplier<byte[]> rest(StreamMachine stream, Predicate<StateKind> kinds) {
         StreamState state = stream.store().state();
         ByteWriter out = new ByteWriter(4096);
         out.varint(state.firstSequence()).varint(state.lastSequence()).varint(state.lastTimestampNanos());
@@ -73,13 +83,14 @@ public final class StreamCopy {
             ranges.varint(from).varint(end - from);
             from = firstMissing(stream.store(), end);
         }
-        return withState(out.varint(count).raw(ranges), stream, false);
+        return withState(out.varint(count).raw(ranges), stream, false, kinds);
     }
 
-    static Supplier<byte[]> withState(ByteWriter head, StreamMachine stream, boolean mayExceedLimits) {
+    static Supplier<byte[]> withState(
+            ByteWriter head, StreamMachine stream, boolean mayExceedLimits, Predicate<StateKind> kinds) {
         Consumer<ByteWriter> whole = stream.freezeWhole();
         FeatureState features = stream.features();
-        int format = features.format(StreamCopy::moves);
+        int format = features.format(kinds);
         List<Consumer<ByteWriter>> tail = MOVED.stream()
                 .filter(kind -> kind.format() <= format)
                 .map(kind -> features.of(kind).freeze())
