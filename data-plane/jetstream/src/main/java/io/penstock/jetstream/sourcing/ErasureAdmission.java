@@ -39,7 +39,9 @@ public final class ErasureAdmission {
                         standbysOf(config, streams).filter(standby -> !logs.hasStopped(standby)))
                 .toList();
         String slowest = streams.all()
-                .filter(other -> !other.name().equals(stream.name()) && followsErasures(other, names))
+                .filter(other -> !other.name().equals(stream.name()))
+                // A successor gets its origin's erasures at the failback.
+                .filter(other -> followsErasures(other, names) || Failover.names(other).contains(stream.name()))
                 .map(StreamConfig::name)
                 .min(Comparator.comparingLong(logs::confirmedErasures))
                 .orElse(null);

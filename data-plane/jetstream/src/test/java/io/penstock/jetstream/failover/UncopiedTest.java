@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingFailover;
 import io.penstock.jetstream.TestingRegions.Disks;
 import io.penstock.jetstream.failover.wire.SuccessorPast;
+import io.penstock.jetstream.state.cut.Erasures;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -193,6 +194,40 @@ class UncopiedTest extends TestingFailover {
         JsonNode answer = uncopied("");
         assertThat(jobs(answer)).containsExactly("3");
         assertThat(messages(answer)).containsExactly(5L, 1L);
+    }
+
+    @Test
+    void anErasureUnderASequenceThatARollbackHasReusedIsNotListed() {
+        mirrored("S", "");
+        publish(west, 1, 2);
+        settle();
+        Disks earlier = westRegion.copyDisks();
+        publish(west, 3, 4);
+        settle();
+        failOver();
+        startWestFrom(earlier);
+        publish(west, 5, 5);
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':3}");
+        west.ok("STREAM.MSG.DELETE.S", "{'seq':2}");
+        regions.heal();
+
+        assertThat(uncopied("").get("erased")).hasToString("[2]");
+    }
+
+    @Test
+    void aSupersededStreamRemembersAllErasuresThatItsSuccessorLacks() {
+        mirrored("S", "");
+        int count = 2 * Erasures.MIN_KEPT + 2;
+        publish(west, 1, count);
+        settle();
+        failOver();
+        IntStream.range(1, count).forEach(seq -> west.ok("STREAM.MSG.DELETE.S", "{'seq':" + seq + "}"));
+        regions.heal();
+        settle();
+        assertThat(description(west.api("west", "STREAM.MSG.DELETE.S", "{'seq':" + count + "}")))
+                .isEmpty();
+
+        assertThat(uncopied("").at("/erased/0").asLong()).isOne();
     }
 
     @Test
