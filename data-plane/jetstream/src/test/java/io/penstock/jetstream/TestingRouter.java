@@ -194,6 +194,11 @@ public final class TestingRouter {
         public void flush() {}
 
         @Override
+        public boolean hasSystemInterest(String suffix) {
+            return hearsSystemEvents.test(node);
+        }
+
+        @Override
         public boolean publishSystemEvent(String suffix, byte[] payload) {
             return hearsSystemEvents.test(node)
                     && systemEvents.add(

@@ -3,8 +3,10 @@ package io.penstock.accountservice.changes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Bounds how many changes of one account are recorded in an hour, and counts the others. Each kind has its own allowance, so that a
@@ -23,15 +25,20 @@ final class ChangeAllowance {
     }
 
     private final Map<Kind, Integer> taken = new EnumMap<>(Kind.class);
+    private final Set<String> admitted = new HashSet<>();
     private Instant windowEnd = Instant.MIN;
     private Instant nextReport = Instant.MIN;
     private long dropped;
 
-    /** Whether the change is to be recorded; it is counted as dropped otherwise. */
+    /** Whether the change is to be recorded. A new leader's repeat of one is ignored, and any other is counted as dropped. */
     boolean admit(ClientChange change) {
         if (!change.time().isBefore(windowEnd)) {
             windowEnd = change.time().plus(WINDOW);
             taken.clear();
+            admitted.clear();
+        }
+        if (admitted.contains(change.id())) {
+            return false;
         }
         Kind kind = kind(change);
         if (taken.getOrDefault(kind, 0) == PER_HOUR) {
@@ -39,6 +46,7 @@ final class ChangeAllowance {
             return false;
         }
         taken.merge(kind, 1, Integer::sum);
+        admitted.add(change.id());
         return true;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,11 @@ class ChangeAllowanceTest {
 
     private static ClientChange change(String action, Instant time) {
         return ClientChange.of(
-                JsonNodeFactory.instance.objectNode().put("id", "i").put("action", action), time);
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("id", UUID.randomUUID().toString())
+                        .put("action", action),
+                time);
     }
 
     private long admitted(String action, int count, Instant time) {
@@ -40,6 +45,18 @@ class ChangeAllowanceTest {
                 .isEqualTo(2);
         assertThat(allowance.isIdle(START.plusSeconds(3600))).isTrue();
         assertThat(admitted("consumer.create", 2, START.plusSeconds(3600))).isEqualTo(2);
+    }
+
+    @Test
+    void anEventThatANewLeaderRepeatsCountsOnce() {
+        ClientChange repeated = change("stream.create", START);
+        assertThat(allowance.admit(repeated)).isTrue();
+        var _ = allowance.admit(repeated);
+
+        assertThat(admitted("stream.create", ChangeAllowance.PER_HOUR - 1, START))
+                .isEqualTo(ChangeAllowance.PER_HOUR - 1);
+        var _ = allowance.admit(repeated);
+        assertThat(allowance.report(START)).isEmpty();
     }
 
     @Test

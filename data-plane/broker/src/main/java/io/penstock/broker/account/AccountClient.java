@@ -161,9 +161,19 @@ final class AccountClient implements InternalClient {
     @Override
     public boolean publishSystemEvent(String suffix, byte[] payload) {
         Account system = context.system().get();
-        String subject = "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
+        String subject = systemSubject(suffix);
         return system != null
                 && system.internalClient(origin.kind()).publish(Authority.DATA, subject, null, new byte[0], payload);
+    }
+
+    @Override
+    public boolean hasSystemInterest(String suffix) {
+        Account system = context.system().get();
+        return system != null && system.hasInterest(systemSubject(suffix));
+    }
+
+    private String systemSubject(String suffix) {
+        return "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
     }
 
     private record HandlerTarget(InternalHandler handler) implements MessageTarget {

@@ -133,6 +133,11 @@ public interface InternalClient {
      */
     boolean publishSystemEvent(String suffix, byte[] payload);
 
+    /** Whether anybody subscribes to these {@linkplain #publishSystemEvent events}. */
+    default boolean hasSystemInterest(String suffix) {
+        return true;
+    }
+
     /** Whether a subscription in the account (or behind it) matches this literal subject. */
     boolean hasInterest(String subject);
 

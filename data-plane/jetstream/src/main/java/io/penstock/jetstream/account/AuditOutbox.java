@@ -3,6 +3,7 @@ package io.penstock.jetstream.account;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.jetstream.state.AuditEvent;
+import io.penstock.jetstream.state.AuditEvent.Kind;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -10,10 +11,9 @@ import java.util.Map;
 
 /**
  * Publishes one account's audit events. Those of a managed account wait here while nobody subscribes, as when
- * account-service restarts. Any loop.
+ * account-service restarts. Events that a log repeats at a start wait until the account is enabled. Any loop.
  */
 public final class AuditOutbox {
-    /** Each kind has its own bound, so that a program that declares its streams in a loop does not hide a deletion. */
     static final int MAX_EVENTS_OF_A_KIND = 1_000;
 
     private static final String SUBJECT = "JS.AUDIT";
@@ -22,12 +22,6 @@ public final class AuditOutbox {
     private static final int EVENTS_A_TURN = 100;
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long TURN_NANOS = 10_000_000L;
-
-    public enum Kind {
-        STREAM_DELETION,
-        OTHER_REMOVAL,
-        OTHER
-    }
 
     @SuppressWarnings("ArrayRecordComponent")
     private record Held(Kind kind, byte[] event) {
@@ -40,6 +34,10 @@ public final class AuditOutbox {
     private final ArrayDeque<Held> held = new ArrayDeque<>(0);
     private final Map<Kind, Integer> counts = new HashMap<>();
     private long dropped;
+    private boolean retrying;
+
+    /** Whether the account was managed when the retries began. Another account's events get one attempt. */
+    private boolean managed;
 
     AuditOutbox(MemoryLedger.Share memory) {
         this.memory = memory;
@@ -52,19 +50,21 @@ public final class AuditOutbox {
                 .put("action", action);
     }
 
-    /** On the loop of {@code account}. */
-    public void publish(AccountContext account, AuditEvent event) {
-        publish(account, event.removal() ? Kind.OTHER_REMOVAL : Kind.OTHER, event.json());
+    /** Whether an event of this account would have to wait for a subscriber now. */
+    static boolean lacksSubscriber(AccountContext account) {
+        return account.client() != null
+                && account.isManaged()
+                && !account.client().hasSystemInterest(SUBJECT);
     }
 
     /** On the loop of {@code account}. */
-    public synchronized void publish(AccountContext account, Kind kind, byte[] event) {
+    public synchronized void publish(AccountContext account, AuditEvent event) {
         InternalClient client = account.client();
-        boolean waits = isWaiting();
-        if (client == null || (!waits && (send(account, client, event) || !account.isManaged()))) {
+        if (client != null && !isWaiting() && (send(account, client, event.json()) || !account.isManaged())) {
             return;
         }
-        Held late = new Held(kind, event);
+        Kind kind = event.kind();
+        Held late = new Held(kind, event.json());
         if (counts.getOrDefault(kind, 0) < MAX_EVENTS_OF_A_KIND && memory.fits(late.bytes())) {
             held.add(late);
             counts.merge(kind, 1, Integer::sum);
@@ -72,8 +72,15 @@ public final class AuditOutbox {
         } else {
             dropped++;
         }
-        if (!waits) {
-            retryAfter(RETRY_NANOS, account, client);
+        beginRetries(account);
+    }
+
+    /** Does nothing unless events wait and the account is enabled. On the loop of {@code account}. */
+    synchronized void beginRetries(AccountContext account) {
+        if (!retrying && isWaiting() && account.client() != null) {
+            retrying = true;
+            managed = account.isManaged();
+            retryAfter(RETRY_NANOS, account, account.client());
         }
     }
 
@@ -93,13 +100,14 @@ public final class AuditOutbox {
                 return;
             }
         }
+        retrying = false;
     }
 
     private boolean sendOldest(AccountContext account, InternalClient client) {
         Held oldest = held.peek();
         byte[] event =
                 oldest == null ? JetStreamJson.write(event(account, "dropped").put("dropped", dropped)) : oldest.event;
-        if (!send(account, client, event)) {
+        if (!send(account, client, event) && managed) {
             return false;
         }
         if (oldest == null) {

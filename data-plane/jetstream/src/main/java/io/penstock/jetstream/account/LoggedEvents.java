@@ -13,10 +13,13 @@ public final class LoggedEvents {
     /** A leader that has lasted this long after a change has published its event. */
     private static final long RECENT_NANOS = 30_000_000_000L;
 
+    /** The leader keeps an event in memory while nobody subscribes, so the other replicas keep theirs longer. */
+    private static final long UNHEARD_NANOS = 24 * 3_600_000_000_000L;
+
     /** Room for about 2,500 usual events. A leader publishes each as it applies it, so only the newest can be missing. */
     private static final int MAX_BYTES = 1 << 20;
 
-    private record Logged(AuditEvent event, long appliedAt) {}
+    private record Logged(AuditEvent event, long keptUntil) {}
 
     private final GroupLoop loop;
     private final Function<String, AccountContext> accounts;
@@ -36,31 +39,26 @@ public final class LoggedEvents {
             publish(event);
             return;
         }
-        recent.add(new Logged(event, loop.steady()));
+        boolean unheard = AuditOutbox.lacksSubscriber(accounts.apply(event.account()));
+        recent.add(new Logged(event, loop.steady() + (unheard ? UNHEARD_NANOS : RECENT_NANOS)));
         bytes += event.json().length;
-        forgetOld();
+        while (bytes > MAX_BYTES || isOver(recent.element())) {
+            bytes -= recent.remove().event.json().length;
+        }
     }
 
     public void leaderChanged(boolean nowLeading, boolean nowHasLeader) {
-        forgetOld();
+        recent.removeIf(this::isOver);
         leading = nowLeading;
         hasLeader = nowHasLeader;
         while (leading && !recent.isEmpty()) {
-            publish(removeOldest());
+            publish(recent.remove().event);
         }
+        bytes = recent.stream().mapToLong(logged -> logged.event.json().length).sum();
     }
 
-    private void forgetOld() {
-        while (bytes > MAX_BYTES
-                || (hasLeader && !recent.isEmpty() && loop.steady() - recent.element().appliedAt > RECENT_NANOS)) {
-            var _ = removeOldest();
-        }
-    }
-
-    private AuditEvent removeOldest() {
-        AuditEvent oldest = recent.remove().event;
-        bytes -= oldest.json().length;
-        return oldest;
+    private boolean isOver(Logged logged) {
+        return hasLeader && loop.steady() > logged.keptUntil;
     }
 
     private void publish(AuditEvent event) {

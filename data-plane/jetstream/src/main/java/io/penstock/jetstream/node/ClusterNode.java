@@ -99,7 +99,7 @@ public final class ClusterNode implements ClusterMember {
     private final StoreWiring stores;
     private final NodeHealth health;
     private final LeaderTransfers transfers;
-    private final LoggedDeletions deletions;
+    private final LoggedEvents deletions;
     private final ClusterLeaders leaders;
     private final LoggedEvents changes;
     private long ticks;
@@ -134,7 +134,9 @@ public final class ClusterNode implements ClusterMember {
         this.links = links;
         this.loop = control.loop();
         this.self = settings.name();
-        this.deletions = new LoggedDeletions(control);
+        // Deletions have their own room, so that no flood of updates displaces them.
+        this.deletions =
+                new LoggedEvents(loop, account -> control.account(account).context());
         this.changes =
                 new LoggedEvents(loop, account -> control.account(account).context());
         MetaStore store = new MetaStore(disk, directory);
@@ -377,7 +379,8 @@ public final class ClusterNode implements ClusterMember {
 
         @Override
         public void audited(String account, byte[] event) {
-            deletions.applied(account, event);
+            hosts.control()
+                    .execute(() -> deletions.applied(new AuditEvent(account, AuditEvent.Kind.STREAM_DELETION, event)));
         }
 
         @Override
@@ -388,8 +391,10 @@ public final class ClusterNode implements ClusterMember {
         @Override
         public void role(Role role, String leader) {
             LOG.debug("metadata: {}, led by {}", role, leader.isEmpty() ? "nobody" : leader);
-            deletions.leaderChanged(role == Role.LEADER, !leader.isEmpty());
-            hosts.control().execute(() -> changes.leaderChanged(role == Role.LEADER, !leader.isEmpty()));
+            hosts.control().execute(() -> {
+                changes.leaderChanged(role == Role.LEADER, !leader.isEmpty());
+                deletions.leaderChanged(role == Role.LEADER, !leader.isEmpty());
+            });
             parts.balancer().leaderChanged();
             stores.checks().step();
             if (role == Role.LEADER) {

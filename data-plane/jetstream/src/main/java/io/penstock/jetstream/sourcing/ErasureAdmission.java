@@ -41,7 +41,8 @@ public final class ErasureAdmission {
         String slowest = streams.all()
                 .filter(other -> !other.name().equals(stream.name()))
                 // A successor gets its origin's erasures at the failback.
-                .filter(other -> followsErasures(other, names) || Failover.names(other).contains(stream.name()))
+                .filter(other ->
+                        followsErasures(other, names) || Failover.names(other).contains(stream.name()))
                 .map(StreamConfig::name)
                 .min(Comparator.comparingLong(logs::confirmedErasures))
                 .orElse(null);

@@ -3,27 +3,40 @@ package io.penstock.jetstream.state;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 
-/**
- * The audit event of a change, which travels in the change's record. It is no part of any stream's state.
- *
- * @param removal whether the change removes messages or a consumer
- */
+/** The audit event of a change, which travels in the change's record. It is no part of any stream's state. */
 @SuppressWarnings("ArrayRecordComponent")
-public record AuditEvent(String account, boolean removal, byte[] json) {
+public record AuditEvent(String account, Kind kind, byte[] json) {
+    /** Each kind has its own bounds, so that a program that declares its streams in a loop does not hide a deletion. */
+    public enum Kind {
+        OTHER(0),
+        OTHER_REMOVAL(1),
+        STREAM_DELETION(2);
+
+        private final int code;
+
+        Kind(int code) {
+            this.code = code;
+        }
+
+        private static Kind of(int code) {
+            return code == OTHER.code ? OTHER : code == OTHER_REMOVAL.code ? OTHER_REMOVAL : STREAM_DELETION;
+        }
+    }
+
     /** Wraps a whole record in one of type {@link RecordType#AUDITED}. */
     public byte[] wrap(byte[] record) {
         return new ByteWriter(record.length + json.length + 80)
                 .u8(RecordType.AUDITED.code())
                 .u8(record[0])
                 .text(account)
-                .bool(removal)
+                .u8(kind.code)
                 .block(json)
                 .raw(record, 1, record.length - 1)
                 .toBytes();
     }
 
     static AuditEvent read(ByteReader in) {
-        return new AuditEvent(in.text(), in.bool(), in.block());
+        return new AuditEvent(in.text(), Kind.of(in.u8()), in.block());
     }
 
     /** Whether a record with this result has made its change. */

@@ -249,11 +249,15 @@ public final class StreamSet {
     }
 
     private ApplyResult audited(long index, int position, long now, int flags, ByteReader in) {
-        ByteWriter record = new ByteWriter(256).u8(in.u8() | flags);
+        int code = in.u8();
+        ByteWriter record = new ByteWriter(256).u8(code | flags);
         AuditEvent event = AuditEvent.read(in);
         record.raw(in.array(), in.position(), in.end() - in.position());
         ApplyResult result = apply(index, position, now, record.array(), 0, record.length());
-        if (AuditEvent.isDue(result)) {
+        // A replay finds that a stream's files were already made or removed.
+        boolean made = (code == RecordType.STREAM_CREATE.code() && result == ApplyResult.Status.SKIPPED)
+                || (code == RecordType.STREAM_DELETE.code() && result == ApplyResult.GONE);
+        if (made || AuditEvent.isDue(result)) {
             listener.audited(event);
         }
         return result;

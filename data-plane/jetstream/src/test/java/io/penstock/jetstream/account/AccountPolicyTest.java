@@ -330,6 +330,54 @@ class AccountPolicyTest {
                 .isEqualTo("u");
     }
 
+    @ParameterizedTest
+    @CsvSource({"STREAM.PURGE.S, stream.purge S 0", "STREAM.DELETE.S, stream.delete S 0"})
+    void anEventThatWaitsForASubscriberOutlastsTheNodeThatKeepsIt(String subject, String event) {
+        TestingMembers c = cluster();
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(1, true));
+        c.create("S", 3, "");
+        c.runWithCheckpoints(40);
+        String keeper = subject.contains("DELETE") ? c.metaLeader().name : c.leader("S");
+        c.router.systemEvents.clear();
+        c.router.hearsSystemEvents = _ -> false;
+        assertThat(error(c.api(subject, ""))).isZero();
+        c.runWithCheckpoints(120);
+        c.crash(keeper, false);
+        c.nodes.run(10 * SECOND);
+        c.router.hearsSystemEvents = _ -> true;
+        c.nodes.run(5 * SECOND);
+
+        assertThat(summaries(c.router.systemEvents)).containsExactly(event);
+    }
+
+    @Test
+    void aNodeAloneRepeatsTheEventsOfItsLastChangesAfterACrash() {
+        TestingSimNode node = new TestingSimNode().start();
+        node.createStream("OLD", "");
+        node.checkpoint();
+        node.client.systemEvents.clear();
+        node.api("STREAM.DELETE.OLD", "");
+        node.createStream("S", "");
+        node.api("STREAM.UPDATE.S", "{\"name\":\"S\",\"max_msgs\":1}");
+        List<TestingSimNode.Message> events = List.copyOf(node.client.systemEvents);
+        assertThat(summaries(events)).containsExactly("stream.delete OLD 0", "stream.create S 0", "stream.update S 0");
+        node.client.systemEvents.clear();
+
+        node.crash();
+        node.runWithCheckpoints(2);
+
+        assertThat(node.client.systemEvents).containsExactlyInAnyOrderElementsOf(events);
+    }
+
+    @Test
+    void anUpdateThatMovesAStreamHasOneEvent() {
+        TestingMembers c = cluster();
+        c.create("S", 1, "");
+        assertThat(replicas(c, c.update("S", 3, "S.>", ""))).isEqualTo(3);
+
+        assertThat(summaries(c.router.systemEvents)).containsExactly("stream.create S 0", "stream.update S 0");
+    }
+
     @Test
     void nextLeadersRepeatEventsWithTheirIdsAndInventNone() {
         TestingMembers c = cluster();

@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.catalog;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DeleteCondition;
 import io.penstock.jetstream.api.request.RequestBodies;
@@ -64,7 +65,7 @@ final class StandaloneChanges {
                 createNew(change, config);
             } else if (existing.config().equals(config)) {
                 change.on(hosts.byIndex(existing.loop()), moved -> {
-                    created(moved, name);
+                    Responder.ok(moved, CREATE, created(moved, name));
                     change.end();
                 });
             } else {
@@ -88,15 +89,15 @@ final class StandaloneChanges {
             change.on(
                     hosts.of(solo),
                     moved -> solo.context().propose(RecordType.STREAM_CREATE, 0, body, outcome(change, moved, () -> {
-                        created(moved, name);
+                        Responder.okWithoutEvent(moved, CREATE, created(moved, name));
                         moved.account().advisories().stream("CREATED", name, "create");
                     })));
         });
     }
 
-    private static void created(ApiCall call, String name) {
+    private static ObjectNode created(ApiCall call, String name) {
         ObjectNode fields = JetStreamJson.tree(Views.stream(Calls.stream(call, name), true, false, null, null));
-        Responder.ok(call, CREATE, fields.put("did_create", true));
+        return fields.put("did_create", true);
     }
 
     void update(ApiCall call, String name) throws InvalidJsonException {
@@ -131,7 +132,7 @@ final class StandaloneChanges {
         StreamDirectory all = stream.account().shared().directory();
         stream.ledConsumers().beforeUpdate(config, all.entries().stream().map(StreamDirectory.Entry::config));
         DeferredCleanup.proposeUpdate(stream.group(), stream.machine(), config, 0, outcome(change, call, () -> {
-            Responder.ok(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
+            Responder.okWithoutEvent(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
             call.account().advisories().stream("UPDATED", config.name(), "modify");
         }));
     }
@@ -167,7 +168,7 @@ final class StandaloneChanges {
                                     stream.id(),
                                     StreamSet.deletionOf(stream.machine()),
                                     outcome(change, moved, () -> {
-                                        Responder.success(moved, DELETE);
+                                        Responder.successWithoutEvent(moved, DELETE);
                                         moved.account().advisories().stream("DELETED", name, "delete");
                                     }));
                 }));
@@ -203,9 +204,9 @@ final class StandaloneChanges {
         change.withRoom(before, config, next);
     }
 
-    /** Ends the change at its record's outcome, and answers on the loop of {@code call}. */
+    /** Ends the change at its record's outcome, and answers on the loop of {@code call}. The record has the audit event. */
     private static Waiter outcome(StreamChange change, ApiCall call, Runnable success) {
-        return new Waiter() {
+        Waiter waiter = new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 change.end();
@@ -221,5 +222,6 @@ final class StandaloneChanges {
                 change.end();
             }
         };
+        return AuditEvents.withStreamEvent(call, waiter);
     }
 }

@@ -71,7 +71,8 @@ public final class AuditEvents {
 
     /** Adds the event of a request to change a stream to its record. Answer a success without an event. */
     public static Waiter withStreamEvent(ApiCall call, Waiter waiter) {
-        return call.isPart() ? waiter : with(call, streamAction(call), streamOf(call), null, waiter);
+        String action = call.isPart() ? null : streamAction(call);
+        return action == null ? waiter : with(call, action, streamOf(call), null, waiter);
     }
 
     /** As {@link #consumer}, for a change that is one record. */
@@ -88,8 +89,7 @@ public final class AuditEvents {
             return waiter;
         }
         AccountContext account = call.account().context();
-        boolean removal = kind(action, null) != AuditOutbox.Kind.OTHER;
-        return new AuditedWaiter(account, new AuditEvent(account.name(), removal, json), waiter);
+        return new AuditedWaiter(account, new AuditEvent(account.name(), kind(action, null), json), waiter);
     }
 
     /** The event of a creation or update that the metadata has applied, or null. Every node gives it the same id. */
@@ -103,7 +103,7 @@ public final class AuditEvents {
         String key = assignment.version() + " " + assignment.created() + " " + account.name() + " " + streamOf(call);
         long seed = UUID.nameUUIDFromBytes(key.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
         event.put("id", Advisories.id(new Random(seed)));
-        return new AuditEvent(account.name(), false, JetStreamJson.write(event));
+        return new AuditEvent(account.name(), AuditEvent.Kind.OTHER, JetStreamJson.write(event));
     }
 
     /** The event of a stream's deletion that is yet to be logged, or null if the request gives none. */
@@ -131,15 +131,15 @@ public final class AuditEvents {
         byte[] event = event(call, action, stream, consumer, error);
         if (event != null) {
             AccountContext account = call.account().context();
-            account.shared().audit().publish(account, kind(action, error), event);
+            account.shared().audit().publish(account, new AuditEvent(account.name(), kind(action, error), event));
         }
     }
 
-    private static AuditOutbox.Kind kind(String action, ApiError error) {
+    private static AuditEvent.Kind kind(String action, ApiError error) {
         if (error != null || !(action.endsWith("delete") || action.endsWith("purge"))) {
-            return AuditOutbox.Kind.OTHER;
+            return AuditEvent.Kind.OTHER;
         }
-        return action.equals(STREAM_DELETE) ? AuditOutbox.Kind.STREAM_DELETION : AuditOutbox.Kind.OTHER_REMOVAL;
+        return action.equals(STREAM_DELETE) ? AuditEvent.Kind.STREAM_DELETION : AuditEvent.Kind.OTHER_REMOVAL;
     }
 
     private static byte[] event(ApiCall call, String action, String stream, String consumer, ApiError error) {
