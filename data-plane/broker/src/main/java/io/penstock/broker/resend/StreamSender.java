@@ -108,20 +108,21 @@ final class StreamSender {
                 return true;
             }
         } else if (!kept && queue.mayBypass(now)) {
-            if (!kind.isPublish() || (!hasReply && kind != RequestId.Kind.BATCH) || publisher == null) {
+            if (!kind.isPublish() || (!hasReply && kind != RequestId.Kind.BATCH)) {
                 return false;
             }
-            // The publish still gets a number, so that its publisher hears of its loss. The pause bounds these.
+            // The publish still gets a number, so that its publisher hears of its loss.
             policy = Policy.UNKEPT;
         } else if (!kept && !hasReply && !queue.hasUnsent()) {
             // A refusal would be silent.
             return false;
         }
         ClientRequest request = new ClientRequest(this, message, kind, policy);
-        if (policy == Policy.UNKEPT) {
-            memory.charge(request.bytes);
+        boolean fits = kept || (policy == Policy.UNKEPT && chargeUnkept(request, publisher));
+        if (!fits && policy == Policy.UNKEPT && !queue.hasOpenRequests()) {
+            // It can pass nothing.
+            return false;
         }
-        boolean fits = kept || policy == Policy.UNKEPT;
         if (fits && message.pull() != null) {
             message.pull().enteredQueue();
         }
@@ -186,6 +187,15 @@ final class StreamSender {
     private boolean charge(Envelope message) {
         int bytes = ClientRequest.bytesOf(message);
         return memory.tryChargeSpare(bytes) || (message.publisherSocket() != null && memory.tryCharge(bytes));
+    }
+
+    /** A publisher's pause bounds its requests without a copy. A gateway is not paused, so its requests need memory. */
+    private boolean chargeUnkept(ClientRequest request, SocketConnection publisher) {
+        if (publisher == null) {
+            return memory.tryCharge(request.bytes);
+        }
+        memory.charge(request.bytes);
+        return true;
     }
 
     /** As {@link #take}, for the stream alone. The publisher is another account or a stream, so it is neither paused nor refused. */
