@@ -98,9 +98,11 @@ final class LeafSubscriptions {
         return !Management.isInbox(pattern) && !terms.rules().keeps(pattern);
     }
 
-    /** Whether the name is one that only this cluster's own nodes may use. */
+    /** Whether the name is one that only this cluster's own nodes may use. Their marks have the form {@code name=value}. */
     private static boolean isClusterQueue(String queue) {
-        return queue.charAt(0) == QueueRelay.MARK || queue.startsWith(MoveMark.QUEUE_PREFIX);
+        return queue.charAt(0) == QueueRelay.MARK
+                || queue.startsWith(MoveMark.QUEUE_PREFIX)
+                || (queue.startsWith("_sys_penstock_") && queue.contains("="));
     }
 
     /** Permissions cannot name such a prefix in advance. One that is in use here is not the other side's own. */

@@ -72,6 +72,15 @@ class LeafMeshTest {
         assertThat(watcher.until("LS+ last\r\n")).doesNotContain("_sys_penstock_move_");
     }
 
+    /** Nodes would read these names as marks on the messages that they choose the group for. */
+    @Test
+    void aLeafCannotAnnounceAMarkAsItsQueueGroup() throws Exception {
+        RawClient watcher = hub.leaf(0, "a", "w", "W");
+        RawClient edge = hub.leaf(0, "a", "e", "E");
+        edge.send("LS+ x _sys_penstock_batch=00000001 1\r\nLS+ x _sys_penstock_imported=B 1\r\nLS+ last\r\n");
+        assertThat(watcher.until("LS+ last\r\n")).doesNotContain("_sys_penstock_");
+    }
+
     /** LEA-02. The bounds are 12 standard deviations from the mean. */
     @Test
     void queueMembersBehindLeavesShareEvenly() throws Exception {
