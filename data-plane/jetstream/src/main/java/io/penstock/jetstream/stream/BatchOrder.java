@@ -1,77 +1,107 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.jetstream.loop.Countdown;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
- * Holds a connection's publishes behind those of its messages that a {@link FastBatch} has queued. Other connections do not
- * wait. What is held counts as waiting for the stream ({@link Ingest}). Owned by the loop.
+ * Holds a connection's publishes behind those of its messages that a {@link FastBatch} has queued. Later messages of a held
+ * one's sender wait too, because the stream refuses a numbered publish that its sender's next has passed. What is held counts
+ * as waiting for the stream ({@link Ingest}). Owned by the loop.
  */
 final class BatchOrder {
-    /** One connection, while it has queued or held messages. */
-    private static final class Line {
-        final ArrayDeque<Runnable> held = new ArrayDeque<>();
+    static final long NO_SENDER = -1;
 
-        /** The batch that has queued its last message; null once that batch has passed its queue to the writer. */
-        FastBatch batch;
+    /** Commands, and the actions of {@link #afterHeld}. The first is a command that waits for a batch in {@link #queuing}. */
+    private final ArrayDeque<Runnable> held = new ArrayDeque<>();
 
-        /** What has just left {@link #held}. */
-        Runnable released;
+    /** By a connection's mark, the batch that has queued its last message. */
+    private final Map<Integer, FastBatch> queuing = new HashMap<>();
 
-        boolean continuesBatch(Runnable next) {
-            return next instanceof PublishCommand command && batch != null && batch.owns(command);
+    private final Map<Integer, Integer> heldByMark = new HashMap<>();
+    private final Map<Long, Integer> heldBySender = new HashMap<>();
+
+    /** What has just left {@link #held}. */
+    private Runnable released;
+
+    /** Returns true if the command must wait, and then runs it again in its turn. */
+    boolean holds(PublishCommand command) {
+        if (released == command || !(followsHeld(command) || waitsForBatch(command))) {
+            return false;
+        }
+        held.add(command);
+        count(command, 1);
+        return true;
+    }
+
+    private boolean followsHeld(PublishCommand command) {
+        return !held.isEmpty()
+                && (heldByMark.containsKey(command.batchMark) || heldBySender.containsKey(command.sender));
+    }
+
+    private boolean waitsForBatch(Runnable next) {
+        if (queuing.isEmpty() || !(next instanceof PublishCommand command)) {
+            return false;
+        }
+        FastBatch batch = queuing.get(command.batchMark);
+        return batch != null && !batch.owns(command);
+    }
+
+    private void count(PublishCommand command, int change) {
+        if (command.batchMark != 0) {
+            heldByMark.merge(command.batchMark, change, BatchOrder::sumOrNull);
+        }
+        if (command.sender != NO_SENDER) {
+            heldBySender.merge(command.sender, change, BatchOrder::sumOrNull);
         }
     }
 
-    private final Map<Integer, Line> byMark = new HashMap<>();
-
-    /**
-     * Returns true if the command must wait, and then runs it again in its turn.
-     *
-     * @param moving whether the command would be parked, and so could return behind later ones that are held here
-     */
-    boolean holds(PublishCommand command, boolean moving) {
-        Line line = byMark.isEmpty() || command.batchMark == 0 ? null : byMark.get(command.batchMark);
-        if (line == null
-                || line.released == command
-                || (line.held.isEmpty() && !moving && line.continuesBatch(command))) {
-            return false;
-        }
-        line.held.add(command);
-        return true;
+    private static Integer sumOrNull(int count, int change) {
+        return count + change == 0 ? null : count + change;
     }
 
     /** The batch has queued a message of this connection. */
     void queued(int mark, FastBatch batch) {
-        Line line = byMark.computeIfAbsent(mark, _ -> new Line());
-        if (line.batch == null) {
-            line.batch = batch;
-            batch.afterQueued(() -> release(mark, line));
+        if (queuing.putIfAbsent(mark, batch) == null) {
+            batch.afterQueued(() -> release(mark));
         }
     }
 
-    private void release(int mark, Line line) {
-        line.batch = null;
-        while (!line.held.isEmpty() && (line.batch == null || line.continuesBatch(line.held.element()))) {
-            line.released = line.held.remove();
-            line.released.run();
+    private void release(int mark) {
+        queuing.remove(mark);
+        while (!held.isEmpty() && !waitsForBatch(held.element())) {
+            released = held.remove();
+            if (released instanceof PublishCommand command) {
+                count(command, -1);
+            }
+            released.run();
         }
-        line.released = null;
-        if (line.batch == null) {
-            byMark.remove(mark);
+        released = null;
+    }
+
+    /** Runs what was parked for a move that is called off. It is older than what its connections have held here. */
+    void resume(List<Incoming> parked) {
+        List<Runnable> later = List.copyOf(held);
+        held.clear();
+        heldByMark.clear();
+        heldBySender.clear();
+        parked.forEach(Incoming::run);
+        for (Runnable next : later) {
+            if (next instanceof PublishCommand) {
+                next.run();
+            } else {
+                afterHeld(next);
+            }
         }
     }
 
     /** Runs this when all that is held now has gone on. */
     void afterHeld(Runnable action) {
-        Countdown countdown = new Countdown(action);
-        for (Line line : byMark.values()) {
-            if (!line.held.isEmpty()) {
-                line.held.add(countdown.part());
-            }
+        if (held.isEmpty()) {
+            action.run();
+        } else {
+            held.add(action);
         }
-        countdown.start();
     }
 }

@@ -87,6 +87,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     /** See {@link InboundMessage#batchMark}; 0 once it has had its turn in {@link BatchOrder}. */
     int batchMark;
 
+    /** The sender that numbered it, also in a batch, until that turn. */
+    long sender;
+
     /** The atomic batch it belongs to, or null. */
     private final BatchPart batch;
 
@@ -145,6 +148,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         this.reply = message.reply();
         this.moveMark = message.moveMark();
         this.batchMark = message.batchMark();
+        this.sender = message.admitted() instanceof NumberedRequests.Request request
+                ? request.id().sender()
+                : BatchOrder.NO_SENDER;
         this.trace = message.headersLength() == 0 ? null : message.traceStream(stream.name());
         this.record = record;
         this.headersOffset = headersOffset;

@@ -238,7 +238,7 @@ final class PublishPipeline {
 
     /** A command that the writer cannot put into the log yet also returns to this stage. */
     private Progress store(PublishCommand command) {
-        if (order.holds(command, ownership.moving())) {
+        if (order.holds(command)) {
             return Progress.WAIT;
         }
         if (arrival != null && command.takeWentAhead()) {
@@ -253,6 +253,7 @@ final class PublishPipeline {
         }
         int mark = command.batchMark;
         command.batchMark = 0;
+        command.sender = BatchOrder.NO_SENDER;
         if (command.batch() != null) {
             batches.take(command);
         } else if (command.fast() != null) {
@@ -333,6 +334,11 @@ final class PublishPipeline {
 
     void fence() {
         writer.fence();
+    }
+
+    /** See {@link BatchOrder#resume}. */
+    void resume(List<Incoming> parked) {
+        order.resume(parked);
     }
 
     /** See {@link StreamLeader#arrived}. */

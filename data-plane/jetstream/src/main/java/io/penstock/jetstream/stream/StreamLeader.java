@@ -428,7 +428,7 @@ public final class StreamLeader implements StreamEvents {
             List<Incoming> waiting = ownership.unfence();
             resync();
             consumers.resume();
-            waiting.forEach(Incoming::run);
+            publishes.resume(waiting);
         }
     }
 

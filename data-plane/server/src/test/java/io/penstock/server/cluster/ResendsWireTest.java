@@ -234,6 +234,30 @@ class ResendsWireTest {
     }
 
     @Test
+    void publishesStayBehindAFastBatchOverALeafLink(@TempDir Path directory) throws Exception {
+        int leader = create("LINKED", "'subjects':['linked'],'allow_batched':true");
+        try (TestingSites sites = new TestingSites(directory);
+                TestingClient client = connect(leader + 1, "a")) {
+            String remote = "leafnodes { remotes: [{url: \"nats://a:a@127.0.0.1:%d\", first_info_timeout: 10s}] }"
+                    .formatted(leafPorts.get((leader + 1) % 3));
+            Connection edge = sites.connect(sites.start(TestingProgram.REFERENCE, "edge", remote), (String) null);
+            Subscription atEdge = edge.subscribe("linked.back");
+            TestingSites.settle(edge, client.nats());
+            for (int n = 1; n <= 110; n++) {
+                String reply = n > 100 ? null : "_INBOX.f.edge.100.fail.%d.%d.$FI".formatted(n, n == 1 ? 0 : 1);
+                edge.publish("linked", reply, bytes("" + n));
+            }
+            assertStored(client, "LINKED", 110);
+
+            try (TestingClient marked = connect(leader, "a")) {
+                TestingSites.settle(edge, marked.nats());
+                marked.nats().publish("linked.back", "_INBOX.f.back.100.fail.1.0.$FI", bytes("marked"));
+                assertThat(TestingClient.text(atEdge.nextMessage(ANSWER))).isEqualTo("marked");
+            }
+        }
+    }
+
+    @Test
     void tracedPublishesKeepTheirPlaceWhenTheLeaderDies() throws Exception {
         int leader = create("TRACED", "'subjects':['traced']");
         Headers traced = new Headers().put("Nats-Trace-Dest", "events");

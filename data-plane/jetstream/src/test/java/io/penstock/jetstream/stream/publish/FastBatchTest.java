@@ -5,7 +5,9 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.RequestId;
 import io.penstock.jetstream.TestingMembers;
+import io.penstock.jetstream.TestingMessage;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.TestingSimNode.Message;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,6 +116,39 @@ class FastBatchTest {
         assertThat(error(send("S", "b", 1, 0))).isEqualTo(10211);
         node.loop.advance(11 * SECOND);
         assertThat(error(send("S", "b", 1, 0))).isZero();
+    }
+
+    /** A stream refuses a numbered publish once a later one of the same sender is stored. */
+    @Test
+    void aHeldPublishIsNotOvertakenByAnotherConnectionOfItsSender() {
+        TestingMembers cluster = new TestingMembers(1, 3, 3, "");
+        cluster.awaitGroups(3);
+        cluster.create("S", 3, ALLOWED);
+        cluster.nodes.run(SECOND);
+        TestingSender sender = new TestingSender(
+                cluster, cluster.info("S").at("/cluster/leader").asText(), 1);
+        byte[] marked = TestingSimNode.headers("Batcher", "1");
+        List<TestingSender.Sent> plain = new ArrayList<>();
+        for (int i = 1; i <= 30; i++) {
+            sender.request(
+                    RequestId.Kind.BATCH,
+                    new TestingMessage("S.a", reply("b", i, i == 1 ? 0 : 1), marked, new byte[1]));
+            if (i % 3 == 0) {
+                plain.add(sender.publish("own", "Batcher", "1"));
+                plain.add(sender.publish("other"));
+            }
+        }
+        for (int i = 0; i < 200; i++) {
+            sender.step();
+            cluster.nodes.run(SECOND / 100);
+        }
+
+        assertThat(plain)
+                .map(sent -> String.join(",", sent.answers).replaceAll(".*\"seq\": ?(\\d+).*", "$1"))
+                .containsExactly(IntStream.rangeClosed(1, 50)
+                        .filter(sequence -> sequence % 5 == 4 || sequence % 5 == 0)
+                        .mapToObj(Integer::toString)
+                        .toArray(String[]::new));
     }
 
     /** Odd seeds lose the leader, even ones move the stream, while publishes are held. */

@@ -113,13 +113,12 @@ final class TestingSender {
     }
 
     Sent request(RequestId.Kind kind, String subject, String payload, String... headers) {
-        Sent request = new Sent(
-                kind,
-                new TestingMessage(
-                        subject,
-                        "_INBOX.sender",
-                        TestingSimNode.headers(headers),
-                        payload.getBytes(StandardCharsets.UTF_8)));
+        byte[] data = payload.getBytes(StandardCharsets.UTF_8);
+        return request(kind, new TestingMessage(subject, "_INBOX.sender", TestingSimNode.headers(headers), data));
+    }
+
+    Sent request(RequestId.Kind kind, TestingMessage message) {
+        Sent request = new Sent(kind, message);
         sent.add(request);
         if (!followLeader()) {
             request.route();
