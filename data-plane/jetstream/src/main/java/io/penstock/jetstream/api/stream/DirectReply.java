@@ -3,6 +3,7 @@ package io.penstock.jetstream.api.stream;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;
@@ -11,12 +12,22 @@ import io.penstock.protocol.jetstream.MessageGetRequest;
 import io.penstock.storage.DamagedMessageException;
 import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StoredMessage;
+import java.util.List;
 
 /** Sends the messages and the status of one direct get, and counts them against the request's limits. */
 final class DirectReply {
 
     private static final int STEP_MESSAGES = 1024;
     static final int STEP_BYTES = 1 << 20;
+
+    /** A republished message has these headers already. Clients that read the first value would get a wrong revision. */
+    private static final List<String> OWN_HEADERS = List.of(
+            "Nats-Stream",
+            "Nats-Subject",
+            "Nats-Sequence",
+            "Nats-Time-Stamp",
+            "Nats-Last-Sequence",
+            "Nats-Num-Pending");
 
     private final ApiCall call;
     private final StreamMachine stream;
@@ -119,7 +130,11 @@ final class DirectReply {
             String lines = "Nats-Stream: " + stream.config().name() + "\r\nNats-Subject: "
                     + Subjects.toUtf8(m.subject()) + "\r\nNats-Sequence: " + m.sequence() + "\r\nNats-Time-Stamp: "
                     + GoTime.format(m.timestampNanos()) + "\r\n" + more;
-            headers = Headers.append(m.headers(), lines);
+            byte[] stored = m.headers();
+            for (int i = 0; stored.length > 0 && i < OWN_HEADERS.size(); i++) {
+                stored = HeaderEdits.without(stored, OWN_HEADERS.get(i));
+            }
+            headers = Headers.append(stored, lines);
         }
         call.account().send(call.reply(), null, headers, m.payload());
     }

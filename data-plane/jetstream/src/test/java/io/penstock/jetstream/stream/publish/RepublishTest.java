@@ -69,6 +69,26 @@ class RepublishTest {
         nodes.assertEqualReplicas();
     }
 
+    @Test
+    void aDirectGetOfARepublishedMessageDescribesOnlyTheStreamThatWasAsked() {
+        TestingSimNode node = node("", ",'allow_direct':true");
+        node.publish("t.first", "0");
+        node.publish("s.a", "1", "Own", "kept");
+        node.loop.advance(SECOND);
+
+        String headers = node.request("$JS.API.DIRECT.GET.T.t.a", "").headers();
+        assertThat(headers.lines().filter(line -> line.matches("(Own|Nats-(Stream|Subject|Sequence)):.*")))
+                .containsExactly("Own: kept", "Nats-Stream: T", "Nats-Subject: t.a", "Nats-Sequence: 2");
+        assertThat(headers).containsOnlyOnce("Nats-Time-Stamp:");
+
+        TestingSimNode.Inbox batch = node.inbox();
+        node.send("$JS.API.DIRECT.GET.T", batch.subject, Stored.json("{'seq':1,'batch':2}"));
+        node.loop.advance(SECOND);
+        assertThat(batch.messages.get(1).headers())
+                .containsOnlyOnce("Nats-Last-Sequence:")
+                .contains("Nats-Last-Sequence: 1");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"", ",'max_msgs_per_subject':1"})
     void theNextLeaderRepublishesWhatWasUnderWay(String source) {
