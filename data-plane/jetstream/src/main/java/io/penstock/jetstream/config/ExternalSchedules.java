@@ -18,6 +18,12 @@ public final class ExternalSchedules {
 
     private ExternalSchedules() {}
 
+    /** A new mirror of such a mirror gets the note at once, because the one between them can be deleted. */
+    public static StreamConfig forNew(StreamConfig stream, Function<String, StreamConfig> streams) {
+        boolean indirect = stream.mirror() != null && stream.mirror().external() == null;
+        return indirect && mayHold(stream, streams) ? withNote(stream, true) : stream;
+    }
+
     /**
      * Refuses an update that would start such schedules. A promotion without schedules gets a note, because they can be allowed later.
      *
@@ -25,8 +31,10 @@ public final class ExternalSchedules {
      */
     public static StreamConfig checkUpdate(
             StreamConfig before, StreamConfig next, Function<String, StreamConfig> streams) {
-        boolean unchecked = next.mirror() == null
-                && !MetadataFlag.RESUME_SCHEDULES.isSet(next)
+        if (next.mirror() != null) {
+            return withNote(next, isNoted(before));
+        }
+        boolean unchecked = !MetadataFlag.RESUME_SCHEDULES.isSet(next)
                 && !StreamRole.of(before).isStandby()
                 && mayHold(before, streams);
         if (unchecked && next.allowMsgSchedules() && !before.allowMsgSchedules()) {
@@ -35,19 +43,22 @@ public final class ExternalSchedules {
                             + " there; purge those, and allow schedules with the metadata "
                             + MetadataFlag.RESUME_SCHEDULES.key() + " set to \"true\"");
         }
-        boolean noted = unchecked && !next.allowMsgSchedules();
-        if (noted == isNoted(next)) {
-            return next;
+        return withNote(next, unchecked && !next.allowMsgSchedules());
+    }
+
+    private static StreamConfig withNote(StreamConfig stream, boolean noted) {
+        if (noted == isNoted(stream)) {
+            return stream;
         }
-        Map<String, String> metadata = new HashMap<>(next.metadata());
+        Map<String, String> metadata = new HashMap<>(stream.metadata());
         metadata.compute(ServerNotes.MIRRORED_EXTERNAL, (_, _) -> noted ? "true" : null);
-        return next.toBuilder().metadata(metadata).build();
+        return stream.toBuilder().metadata(metadata).build();
     }
 
     private static boolean mayHold(StreamConfig stream, Function<String, StreamConfig> streams) {
         StreamConfig copy = stream;
         for (int left = MAX_ORIGINS; left > 0 && copy != null; left--) {
-            if (copy.mirror() == null) {
+            if (isNoted(copy) || copy.mirror() == null) {
                 return isNoted(copy);
             }
             if (copy.mirror().external() != null) {

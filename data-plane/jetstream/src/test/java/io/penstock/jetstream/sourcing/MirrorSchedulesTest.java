@@ -46,6 +46,11 @@ class MirrorSchedulesTest {
         east.stream("SECOND", "'mirror':{'name':'M'}");
         cancelOneOfTwo();
         west.ok("STREAM.DELETE.S", "");
+        if (mirror.equals("SECOND")) {
+            east.stream("SECOND", "'mirror':{'name':'M'}");
+            east.ok("STREAM.UPDATE.SECOND", config("SECOND", "'mirror':{'name':'M'},'description':'edited'"));
+            east.ok("STREAM.DELETE.M", "");
+        }
         regions.run(SECOND);
         String update = "STREAM.UPDATE." + mirror;
         if (promotedFirst) {

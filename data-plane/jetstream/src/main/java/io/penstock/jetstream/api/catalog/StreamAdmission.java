@@ -92,10 +92,11 @@ public final class StreamAdmission {
         StreamConfig wanted = AccountPolicy.create(call, existing, ManagedFields.keep(existing, asked));
         ArchiveChecks.check(account, wanted, existing);
         StreamConfig checked = rules(account, wanted, request.pedantic()).check(wanted, existing, ListRules.REQUEST);
-        if (existing == null) {
-            RegionChecks.checkCreate(account, checked);
+        if (existing != null) {
+            return checked;
         }
-        return checked;
+        RegionChecks.checkCreate(account, checked);
+        return ExternalSchedules.forNew(checked, name -> configOf(account, name));
     }
 
     /** An application declares the stream that it once made, and cannot know the limits and placement of its successor. */
