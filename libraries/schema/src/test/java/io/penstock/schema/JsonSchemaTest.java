@@ -162,6 +162,7 @@ class JsonSchemaTest {
             {'allOf':[{'unevaluatedProperties':false}]} | {'a':1} | unevaluatedProperties at $.allOf[0] is not
             {'dependentRequired':{'a':['b']}} | {'a':1} | dependentRequired at $ is not
             {'definitions':{'n':{}},'items':{'$ref':'#/definitions/n','minimum':2}} | [1] | minimum beside $ref at $.items is not
+            {'definitions':{'n':{'minLength':1}},'items':{'$ref':'#/definitions/n','type':'string'}} | [1] | type beside $ref at $.items is not
             """)
     void checksAKeywordOfALaterDraftAlsoInASchemaThatIsStoredWithoutItsDraft(
             String schema, String payload, String warning) {
@@ -193,6 +194,13 @@ class JsonSchemaTest {
         assertThat(check(bound(stored.definition()), "[1]")).isEqualTo("valid");
         assertThat(check(bound(stored.definition()), "1")).startsWith("schema violation");
         assertThat(warnings(schema)).singleElement().asString().contains("valid only as draft 7");
+    }
+
+    @Test
+    void draft7MayRepeatTheTypeOfAReferenceBesideIt() {
+        String schema = "{'$schema':'http://json-schema.org/draft-07/schema#','definitions':{'n':{'type':'string'}},"
+                + "'items':{'$ref':'#/definitions/n','type':'string'}}";
+        assertThat(check(bound(json(schema)), "[1]")).startsWith("schema violation");
     }
 
     @Test

@@ -42,6 +42,7 @@ public final class IgnoredKeywords {
             + " minimum maximum exclusiveMinimum exclusiveMaximum multipleOf minLength maxLength minItems maxItems"
             + " uniqueItems minProperties maxProperties");
 
+    private final JsonNode root;
     private final int draft;
     private final String reading;
 
@@ -54,7 +55,8 @@ public final class IgnoredKeywords {
     private boolean hasOldTuples;
 
     private IgnoredKeywords(JsonSource source) {
-        JsonNode declared = source.root().path("$schema");
+        root = source.root();
+        JsonNode declared = root.path("$schema");
         Dialect dialect =
                 MetaSchemas.dialect(declared.asText(Dialects.getDraft7().getId()), source);
         draft = switch (dialect.getSpecificationVersion()) {
@@ -128,7 +130,9 @@ public final class IgnoredKeywords {
                 warn(schema, keyword, path, "", "Beside prefixItems, it is called items.");
             } else if (draft <= 7
                     && schema.has("$ref")
-                    && (OTHER_RULES.contains(keyword) || WITH_SCHEMAS.contains(keyword))) {
+                    && (OTHER_RULES.contains(keyword)
+                            || WITH_SCHEMAS.contains(keyword)
+                            || (keyword.equals("type") && addsAType(schema)))) {
                 warn(schema, keyword, path, " beside $ref", USE_LATEST);
             }
             if (WITH_NAMED_SCHEMAS.contains(keyword)) {
@@ -137,6 +141,16 @@ public final class IgnoredKeywords {
                 visit(argument, path + "." + keyword);
             }
         });
+    }
+
+    /** Generators repeat the type of a reference beside it, so it counts only if this document shows that the target has another. */
+    private boolean addsAType(JsonNode schema) {
+        String reference = schema.path("$ref").asText();
+        JsonNode target = reference.startsWith("#/") ? root.at(reference.substring(1)) : null;
+        return target != null
+                && target.isObject()
+                && !target.has("$ref")
+                && !target.path("type").equals(schema.get("type"));
     }
 
     private void warn(JsonNode schema, String keyword, String path, String place, String remedy) {
