@@ -233,4 +233,13 @@ public class CreditUses {
                 customer, credit.id, "Refund: " + note, LedgerAccount.CUSTOMER_CREDIT, LedgerAccount.CASH, amount);
         return credit.view(clock.now());
     }
+
+    /** Books that the card provider has returned up to {@code most} of a credit's unspent money. Returns how much. */
+    public long refundedByCard(Customer customer, String creditId, long most, String memo) {
+        Credit credit = credits.find(customer.orgId, creditId);
+        long taken = credit.state == CreditView.State.GRANTED ? Math.min(most, credit.remaining) : 0;
+        credit.remaining -= taken;
+        ledger.transfer(customer, credit.id, memo, LedgerAccount.CUSTOMER_CREDIT, LedgerAccount.CASH, taken);
+        return taken;
+    }
 }

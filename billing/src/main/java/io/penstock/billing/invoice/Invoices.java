@@ -150,9 +150,7 @@ public class Invoices {
         Credits.requireAmount(amount);
         transactions.lock(orgId);
         Invoice invoice = store.get(orgId, invoiceId);
-        long refundable = invoice.status == Status.PAID
-                ? invoice.amountPaid - uses.paidAfterIssue(invoice.id) - invoice.amountRefunded
-                : 0;
+        long refundable = refundable(invoice);
         if (amount > refundable) {
             throw ProblemException.invalid(
                     "amount",
@@ -163,5 +161,44 @@ public class Invoices {
         }
         corrections.refund(customers.get(orgId), invoice, amount, note);
         return view(invoice);
+    }
+
+    private long refundable(Invoice invoice) {
+        return invoice.status == Status.PAID
+                ? invoice.amountPaid - uses.paidAfterIssue(invoice.id) - invoice.amountRefunded
+                : 0;
+    }
+
+    /**
+     * Books money that has already gone back to the card. It comes out of the invoice's unspent excess first, and then
+     * gets a credit note. Returns the rest, which the caller must reverse. The caller holds the organisation's lock.
+     */
+    public long recordRefund(String orgId, String invoiceId, long amount, String note) {
+        Customer customer = customers.get(orgId);
+        Invoice invoice = store.get(orgId, invoiceId);
+        long left = amount;
+        for (String creditId : uses.paidFor(orgId, invoiceId)) {
+            left -= uses.refundedByCard(customer, creditId, left, "Refund: " + note);
+        }
+        long credited = Math.clamp(refundable(invoice), 0, left);
+        if (credited > 0) {
+            corrections.refund(customer, invoice, credited, note);
+        }
+        return left - credited;
+    }
+
+    /**
+     * Keeps the money of a failed refund as credit, which pays open invoices. Returns the credit's id. The caller holds
+     * the organisation's lock.
+     *
+     * @param invoiceId null for a payment that never had an invoice
+     */
+    public String recordFailedRefund(String orgId, String invoiceId, long amount, String refundId) {
+        Customer customer = customers.get(orgId);
+        String source = invoiceId == null ? refundId : invoiceId;
+        ledger.transfer(customer, source, "Refund " + refundId + " failed", CASH, RECEIVABLE, amount);
+        String creditId = credits.deposit(customer, amount, "A refund that did not reach the card", invoiceId);
+        fromCredit.payOpenInvoices(customer, creditId);
+        return creditId;
     }
 }

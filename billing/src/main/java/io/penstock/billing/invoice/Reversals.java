@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Takes back payments and credits that staff recorded by mistake, each with one new ledger posting. An invoice that the
+ * Takes back what staff recorded by mistake and what a card's bank took back, each with one posting. An invoice that the
  * amount paid is open again. Where its total or a credit note rules that out, a new invoice bills the amount. Methods
  * run in the caller's transaction, under the organisation's lock, and a refusal relies on its rollback.
  */
@@ -44,6 +44,19 @@ public class Reversals {
     private final Notices notices;
     private final BillingClock clock;
     private final Event<InvoiceReopened> reopened;
+
+    /** Why money is taken out of the books. */
+    public enum Cause {
+        MISTAKE("was recorded by mistake, and we have reversed it"),
+        DISPUTE("was taken back by the card's bank after a dispute"),
+        REFUND("was returned to your card");
+
+        private final String sentence;
+
+        Cause(String sentence) {
+            this.sentence = sentence;
+        }
+    }
 
     /** What one reversal has changed so far. */
     private static final class Effects {
@@ -87,8 +100,11 @@ public class Reversals {
     /**
      * Takes back a payment of an invoice. The invoice's excess goes first, whichever payment caused it, so an invoice
      * that another payment covers stays paid. A refund stands, so the part that was refunded is billed again.
+     *
+     * @param id of the payment, or of the dispute or refund that took the money
+     * @return the ids of the invoices on which more is due now
      */
-    public void payment(String orgId, String invoiceId, String paymentId, long amount, String note) {
+    public List<String> payment(String orgId, String invoiceId, String id, long amount, Cause cause, String memo) {
         Invoice invoice = store.get(orgId, invoiceId);
         Effects effects = new Effects();
         long left = amount;
@@ -96,10 +112,13 @@ public class Reversals {
             left -= withdraw(orgId, creditId, left, effects);
         }
         if (left > 0) {
-            if (invoice.status == Status.VOID) {
+            boolean isVoid = invoice.status == Status.VOID;
+            if (isVoid && cause == Cause.MISTAKE) {
                 throw refunded();
             }
-            long held = Math.min(left, invoice.amountPaid - uses.paidAfterIssue(invoiceId) - invoice.amountRefunded);
+            long held = isVoid
+                    ? 0
+                    : Math.clamp(invoice.amountPaid - uses.paidAfterIssue(invoiceId) - invoice.amountRefunded, 0, left);
             if (held > 0) {
                 unpay(invoice, held, effects);
             }
@@ -108,9 +127,10 @@ public class Reversals {
             }
         }
         Customer customer = customers.get(orgId);
-        post(customer, invoiceId, "Payment " + paymentId + " reversed: " + note, LedgerAccount.CASH, effects);
+        post(customer, invoiceId, memo, LedgerAccount.CASH, effects);
         String what = "A payment of " + Money.format(amount, invoice.currency) + " for " + invoice.number;
-        finish(customer, paymentId, "Payment reversed", what, effects);
+        finish(customer, id, "Payment reversed", what + " " + cause.sentence, effects);
+        return effects.dueAgain.stream().map(due -> due.id).toList();
     }
 
     /** Takes back a grant or a prepayment, approved or not. Reversing it again changes nothing. */
@@ -146,7 +166,7 @@ public class Reversals {
             String kind = prepaid ? "Prepayment" : "Credit";
             String what =
                     "A " + kind.toLowerCase(Locale.ROOT) + " of " + Money.format(credit.amount(), credit.currency());
-            finish(customer, creditId, kind + " reversed", what, effects);
+            finish(customer, creditId, kind + " reversed", what + " " + Cause.MISTAKE.sentence, effects);
         }
     }
 
@@ -222,7 +242,7 @@ public class Reversals {
         // This comes after the events, so that dunning knows the grace of every reopened invoice.
         uses.ownMoney(customer.orgId).forEach(creditId -> fromCredit.payOpenInvoices(customer, creditId));
         effects.dueAgain.removeIf(invoice -> invoice.amountDue() == 0);
-        StringBuilder text = new StringBuilder(what + " was recorded by mistake, and we have reversed it.\n");
+        StringBuilder text = new StringBuilder(what + ".\n");
         if (!effects.dueAgain.isEmpty()) {
             text.append("\nThese invoices are open now:\n");
             effects.dueAgain.forEach(invoice -> text.append(

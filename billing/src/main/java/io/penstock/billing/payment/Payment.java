@@ -34,7 +34,7 @@ public class Payment {
         REQUIRES_ACTION,
         /** The money has arrived. */
         SUCCEEDED,
-        /** No money has moved. A bank transfer that staff reversed ends here too. */
+        /** No money has moved. A payment that staff or a lost dispute reversed ends here too. */
         FAILED,
         /** The money arrived for an upgrade that did not happen, and goes back. */
         RETURNED
@@ -100,5 +100,10 @@ public class Payment {
 
     Charge toCharge(String returnUrl, boolean cancel) {
         return new Charge(id, amount, currency, description, providerCustomer, cardId, reference, returnUrl, cancel);
+    }
+
+    /** Whether the money arrived, even if it has left again. */
+    boolean hasArrived() {
+        return state == State.SUCCEEDED || state == State.RETURNED || reversedAt != null;
     }
 }

@@ -15,7 +15,7 @@ public class PaymentAlerts {
     /** States of a dispute in which the seller keeps the money. */
     static final Set<String> DISPUTE_WON = Set.of("won", "warning_closed", "prevented");
 
-    /** How long a lost dispute or a failed refund stays listed. */
+    /** How long a failed refund, or a lost dispute that has no invoice to open, stays listed. */
     private static final Duration SHOWN_FOR = Duration.ofDays(30);
 
     private static final Duration STUCK_AFTER = Duration.ofDays(1);
@@ -38,15 +38,17 @@ public class PaymentAlerts {
                 select org_id, description, amount, currency, 'is disputed: ' || dispute_status, disputed_at as at
                 from payment
                 where disputed_at is not null and dispute_status <> all (?::text[])
-                      and (dispute_status <> 'lost' or disputed_at > ?)
+                      and (dispute_status <> 'lost' or (invoice_id is null and disputed_at > ?))
                 union all
                 select org_id, description, amount, currency, 'has no outcome', created_at from payment
                 where next_at is not null and state in ('PENDING', 'REQUIRES_ACTION') and created_at < ?
                 union all
                 select r.org_id, p.description, r.amount, p.currency,
-                       'was not refunded: ' || coalesce(r.failure_code, 'no outcome'), coalesce(r.failed_at, r.created_at)
-                from payment_refund r join payment p on p.id = r.payment_id
-                where r.failed_at > ? or (r.next_at is not null and r.created_at < ?)
+                       'was not refunded: ' || coalesce(r.failure_code, 'no outcome')
+                         || case when c.id is null then '' else '; it is now credit, which staff can refund' end,
+                       coalesce(r.failed_at, r.created_at)
+                from payment_refund r join payment p on p.id = r.payment_id left join credit c on c.id = r.credit_id
+                where (r.failed_at > ? and c.remaining is distinct from 0) or (r.next_at is not null and r.created_at < ?)
                 order by at desc limit ?
                 """,
                 row -> "%s, %s: %s %s"

@@ -33,6 +33,7 @@ class PaymentMails {
             case "amount_too_large" -> "This amount cannot be charged to a card. Pay by bank transfer.";
             case "payment_intent_authentication_failure" -> "The authentication with your bank failed.";
             case "authentication_required" -> "The bank asks you to authenticate the payment.";
+            case "disputed" -> "The card's bank took the payment back after a dispute.";
             case "cancelled" -> "The payment was not completed, and the card was not charged. Try again.";
             default -> "The card was declined.";
         };
@@ -113,6 +114,15 @@ class PaymentMails {
                 "We are returning a payment to your card",
                 "We charged %s (%s), but the plan change did not complete. The full amount goes back to your card.\n"
                         .formatted(amount(payment), payment.description));
+    }
+
+    void refundFailed(Payment payment, String refundId, long amount) {
+        notices.send(
+                payment.orgId,
+                "refund-failed:" + refundId,
+                "A refund did not reach your card",
+                "The refund of %s (%s) failed. It is now credit for your invoices. Ask our support if you want it paid out.\n"
+                        .formatted(Money.format(amount, payment.currency), payment.description));
     }
 
     void cardExpires(CardHolder holder, int days) {

@@ -30,6 +30,7 @@ public class PaymentWorker {
     private final Refunds refunds;
     private final Cards cards;
     private final Webhooks webhooks;
+    private final ProviderPoll poll;
 
     PaymentWorker(
             Transactions transactions,
@@ -41,7 +42,8 @@ public class PaymentWorker {
             Attempts attempts,
             Refunds refunds,
             Cards cards,
-            Webhooks webhooks) {
+            Webhooks webhooks,
+            ProviderPoll poll) {
         this.transactions = transactions;
         this.sql = sql;
         this.due = due;
@@ -52,12 +54,24 @@ public class PaymentWorker {
         this.refunds = refunds;
         this.cards = cards;
         this.webhooks = webhooks;
+        this.poll = poll;
     }
 
-    /** Runs both jobs once. */
+    /** Runs each job once. */
     public void round() {
+        poll();
         follow();
         collect();
+    }
+
+    @Scheduled(
+            every = "10s",
+            concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
+            skipExecutionIf = Scheduled.ApplicationNotRunning.class)
+    void poll() {
+        if (providers.hasCards()) {
+            poll.runIfDue();
+        }
     }
 
     /** Learns the outcome of what has been started. It has its own schedule, so a month's charges do not delay it. */

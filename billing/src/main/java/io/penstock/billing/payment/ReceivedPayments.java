@@ -34,7 +34,7 @@ public class ReceivedPayments {
         BANK_TRANSFER
     }
 
-    /** A payment as the API shows it. {@code reversedAt} is null unless staff reversed it. */
+    /** A payment as the API shows it. {@code reversedAt} is null unless staff or a lost dispute reversed all of it. */
     public record View(
             String id,
             String invoiceId,
@@ -75,7 +75,8 @@ public class ReceivedPayments {
         Payment payment = entities.find(Payment.class, paymentId);
         payment.state = Payment.State.FAILED;
         payment.reversedAt = clock.now();
-        reversals.payment(orgId, payment.invoiceId, payment.id, payment.amount, note);
+        String memo = "Payment " + payment.id + " reversed: " + note;
+        reversals.payment(orgId, payment.invoiceId, payment.id, payment.amount, Reversals.Cause.MISTAKE, memo);
         return get(orgId, paymentId);
     }
 

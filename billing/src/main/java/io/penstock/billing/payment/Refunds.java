@@ -1,7 +1,10 @@
 package io.penstock.billing.payment;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.Invoices;
+import io.penstock.billing.invoice.Reversals;
+import io.penstock.billing.payment.provider.CardProvider.Refunded;
 import io.penstock.billing.payment.provider.Refund;
 import io.penstock.billing.payment.provider.RefundResult;
 import io.penstock.billing.store.Ids;
@@ -11,9 +14,16 @@ import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.jboss.logging.Logger;
 
-/** Sends money back the way it came. A refund is stored first; background work passes it to the provider. */
+/**
+ * Sends money back the way it came, and books the refunds that were made at the provider. A refund of billing's own is
+ * stored first; background work passes it to the provider.
+ */
 @ApplicationScoped
 public class Refunds {
     private static final Logger LOG = Logger.getLogger(Refunds.class);
@@ -26,8 +36,13 @@ public class Refunds {
     private final Attempts attempts;
     private final Providers providers;
     private final PaymentMails mails;
+    private final Reversals reversals;
+    private final CardCollections collections;
+    private final Customers customers;
 
-    private record Order(Payment.Kind kind, Refund refund) {}
+    private record Order(String paymentId, Payment.Kind kind, Refund refund) {}
+
+    private record Unsent(String id, long amount) {}
 
     Refunds(
             Transactions transactions,
@@ -37,7 +52,10 @@ public class Refunds {
             Invoices invoices,
             Attempts attempts,
             Providers providers,
-            PaymentMails mails) {
+            PaymentMails mails,
+            Reversals reversals,
+            CardCollections collections,
+            Customers customers) {
         this.transactions = transactions;
         this.entities = entities;
         this.sql = sql;
@@ -46,19 +64,24 @@ public class Refunds {
         this.attempts = attempts;
         this.providers = providers;
         this.mails = mails;
+        this.reversals = reversals;
+        this.collections = collections;
+        this.customers = customers;
     }
 
     /** Issues the credit note and spreads the amount over the invoice's payments, oldest first. Needs the lock. */
     public void refund(String orgId, String invoiceId, long amount, String note) {
         invoices.refund(orgId, invoiceId, amount, note);
         long left = amount;
+        boolean disputed = false;
         for (Payment payment : attempts.of(orgId, invoiceId)) {
             long part = Math.min(left, payment.amount - payment.refunded);
             if (payment.state != Payment.State.SUCCEEDED || part == 0) {
                 continue;
             }
             if (payment.isHeldByDispute()) {
-                throw ProblemException.conflict("The card payment is disputed, so the bank already holds the money.");
+                disputed = true;
+                continue;
             }
             if (payment.kind != Payment.Kind.BANK_TRANSFER && !providers.hasCards()) {
                 throw ProblemException.conflict("The invoice was paid by card, and Stripe is no longer configured.");
@@ -66,13 +89,18 @@ public class Refunds {
             store(payment, part);
             left -= part;
         }
+        if (disputed && left > 0) {
+            throw ProblemException.conflict("The card payment is disputed, so the bank already holds the money.");
+        }
     }
 
     /** Returns an upfront payment that has no invoice. It never reached the ledger, so no credit note is needed. */
     void giveBack(Payment payment) {
         payment.state = Payment.State.RETURNED;
         payment.nextAt = null;
-        store(payment, payment.amount);
+        if (payment.refunded < payment.amount) {
+            store(payment, payment.amount - payment.refunded);
+        }
         mails.returned(payment);
     }
 
@@ -101,38 +129,140 @@ public class Refunds {
 
     /** Makes the refund or reads its state. Call this outside any transaction. */
     void advance(String orgId, String refundId) {
-        Order order = transactions.tenant(
+        order(orgId, refundId)
+                .filter(order -> order.kind() != Payment.Kind.BANK_TRANSFER)
+                .ifPresent(
+                        order -> follow(orgId, order.paymentId(), order.refund().chargeReference()));
+        order(orgId, refundId).ifPresent(order -> send(orgId, order));
+    }
+
+    /** Empty once the refund has an outcome, or one that was made at the provider has taken its place. */
+    private Optional<Order> order(String orgId, String refundId) {
+        return transactions.tenant(
                 orgId,
                 () -> sql.first(
-                                """
-                        select p.kind, p.reference, r.amount
-                        from payment_refund r join payment p on p.id = r.payment_id where r.id = ?
+                        """
+                        select p.id, p.kind, p.reference, r.amount
+                        from payment_refund r join payment p on p.id = r.payment_id where r.id = ? and r.next_at is not null
                         """,
-                                row -> new Order(
-                                        Payment.Kind.valueOf(row.getString(1)),
-                                        new Refund(refundId, row.getString(2), row.getLong(3))),
-                                refundId)
-                        .orElseThrow());
+                        row -> new Order(
+                                row.getString(1),
+                                Payment.Kind.valueOf(row.getString(2)),
+                                new Refund(refundId, row.getString(3), row.getLong(4))),
+                        refundId));
+    }
+
+    private void send(String orgId, Order order) {
+        String refundId = order.refund().id();
         switch (providers.of(order.kind()).refund(order.refund())) {
             case RefundResult.Succeeded done ->
-                transactions.tenant(
+                transactions.change(
                         orgId,
                         () -> sql.update(
                                 "update payment_refund set reference = ?, next_at = null where id = ?",
                                 done.reference(),
                                 refundId));
-            case RefundResult.Failed failed -> {
-                LOG.errorf("refund %s of %s failed (%s); pay it by bank transfer", refundId, orgId, failed.code());
-                transactions.tenant(
-                        orgId,
-                        () -> sql.update(
-                                "update payment_refund set failure_code = ?, failed_at = ?, next_at = null where id = ?",
-                                failed.code(),
-                                clock.now(),
-                                refundId));
-            }
+            case RefundResult.Failed failed ->
+                transactions.change(orgId, () -> {
+                    fail(entities.find(Payment.class, order.paymentId()), refundId, failed.code());
+                    return null;
+                });
             case RefundResult.Unknown unknown ->
                 LOG.warnf("refund %s of %s has no outcome yet: %s", refundId, orgId, unknown.cause());
+        }
+    }
+
+    /** Books what the provider's refunds of a card payment have that the books lack. Call this outside any transaction. */
+    void follow(String orgId, String paymentId, String chargeReference) {
+        List<Refunded> made = providers.cards().refundsOf(chargeReference);
+        transactions.change(orgId, () -> {
+            Payment payment = entities.find(Payment.class, paymentId);
+            List<Refunded> unknown = new ArrayList<>();
+            for (Refunded refund : made) {
+                Optional<String> known = sql.first(
+                        """
+                        update payment_refund set reference = ?1
+                        where payment_id = ?2 and (reference = ?1 or id = ?3) returning id
+                        """, Sql.TEXT, refund.reference(), paymentId, Objects.toString(refund.refundId(), ""));
+                if (refund.failureCode() != null) {
+                    known.ifPresent(id -> fail(payment, id, refund.failureCode()));
+                } else if (known.isEmpty()) {
+                    unknown.add(refund);
+                }
+            }
+            // Failures come first, because a later refund may return the same money.
+            unknown.forEach(refund -> adopt(payment, refund));
+            return null;
+        });
+    }
+
+    /** Books a refund that was made at the provider. It counts towards the refunds that billing has not sent yet. */
+    private void adopt(Payment payment, Refunded refund) {
+        long left = refund.amount();
+        // Release 0.6.0 gave up on a refund that staff made to match one at the provider, and kept it in the books.
+        for (Unsent unsent : sql.list("""
+                select id, amount from payment_refund
+                where payment_id = ? and reference is null
+                      and (failed_at is null or failure_code = 'charge_already_refunded') order by created_at, id
+                """, row -> new Unsent(row.getString(1), row.getLong(2)), payment.id)) {
+            long covered = Math.min(left, unsent.amount());
+            left -= covered;
+            if (covered == unsent.amount()) {
+                sql.update("delete from payment_refund where id = ?", unsent.id());
+            } else if (covered > 0) {
+                // The provider may remember the old id's idempotency key with the old amount.
+                sql.update(
+                        "update payment_refund set id = ?, amount = amount - ?, tries = 0,"
+                                + " next_at = case when failed_at is null then created_at end where id = ?",
+                        Ids.next("ref"),
+                        covered,
+                        unsent.id());
+            }
+        }
+        sql.update(
+                "insert into payment_refund (id, org_id, payment_id, amount, reference, created_at) values (?, ?, ?, ?, ?, ?)",
+                Ids.next("ref"),
+                payment.orgId,
+                payment.id,
+                refund.amount(),
+                refund.reference(),
+                clock.now());
+        payment.refunded = Math.min(payment.amount, payment.refunded + left);
+        if (payment.awaitsInvoice()) {
+            giveBack(payment);
+        } else if (payment.invoiceId != null && left > 0) {
+            String note = refund.reference() + ", made at the card provider";
+            long rest = invoices.recordRefund(payment.orgId, payment.invoiceId, left, note);
+            if (rest > 0) {
+                reversals
+                        .payment(
+                                payment.orgId,
+                                payment.invoiceId,
+                                refund.reference(),
+                                rest,
+                                Reversals.Cause.REFUND,
+                                "Refund: " + note)
+                        .forEach(collections::end);
+            }
+        }
+    }
+
+    /** The money is back in the operator's account and still belongs to the customer, so it becomes credit. */
+    private void fail(Payment payment, String refundId, String code) {
+        Long amount = sql.first("""
+                update payment_refund set failure_code = ?, failed_at = ?, next_at = null
+                where id = ? and failed_at is null returning amount
+                """, Sql.LONG, code, clock.now(), refundId).orElse(null);
+        if (amount == null) {
+            return;
+        }
+        LOG.errorf("refund %s of %s failed: %s", refundId, payment.orgId, code);
+        // An upfront payment without an invoice does not fix the organisation's currency.
+        if (payment.currency.equals(customers.get(payment.orgId).currency)) {
+            payment.refunded = Math.max(0, payment.refunded - amount);
+            String creditId = invoices.recordFailedRefund(payment.orgId, payment.invoiceId, amount, refundId);
+            sql.update("update payment_refund set credit_id = ? where id = ?", creditId, refundId);
+            mails.refundFailed(payment, refundId, amount);
         }
     }
 }

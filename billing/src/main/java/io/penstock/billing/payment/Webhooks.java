@@ -8,13 +8,14 @@ import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
-import org.jboss.logging.Logger;
 
 /** Stores the provider's events and later reads the state of what they name. Their order and number do not matter. */
 @ApplicationScoped
 class Webhooks {
-    private static final Logger LOG = Logger.getLogger(Webhooks.class);
+    private static final String PAYMENT =
+            "select org_id, id from payment where reference = ? and kind <> 'BANK_TRANSFER'";
 
     private final Transactions transactions;
     private final Sql sql;
@@ -22,6 +23,8 @@ class Webhooks {
     private final Providers providers;
     private final Attempts attempts;
     private final Cards cards;
+    private final Refunds refunds;
+    private final Disputes disputes;
 
     Webhooks(
             Transactions transactions,
@@ -29,13 +32,17 @@ class Webhooks {
             BillingClock clock,
             Providers providers,
             Attempts attempts,
-            Cards cards) {
+            Cards cards,
+            Refunds refunds,
+            Disputes disputes) {
         this.transactions = transactions;
         this.sql = sql;
         this.clock = clock;
         this.providers = providers;
         this.attempts = attempts;
         this.cards = cards;
+        this.refunds = refunds;
+        this.disputes = disputes;
     }
 
     void receive(byte[] body, String signature) {
@@ -59,39 +66,28 @@ class Webhooks {
     void process(CardProvider.Event event) {
         String id = event.objectId();
         switch (event.subject()) {
-            case CHARGE ->
-                find("select org_id, id from payment where reference = ? and kind <> 'BANK_TRANSFER'", id)
-                        .ifPresent(row -> attempts.advance(row.orgId(), row.id()));
+            case CHARGE -> find(PAYMENT, id).ifPresent(row -> attempts.advance(row.orgId(), row.id()));
             case CARD_ENTRY ->
                 find("select org_id, entry_id from card_entry where entry_id = ? and next_at is not null", id)
                         .ifPresent(row -> cards.readEntry(row.orgId(), id));
             case CARD ->
                 find("select org_id, card_id from card_holder where card_id = ?", id)
                         .ifPresent(row -> cards.readCard(row.orgId(), id));
-            case REFUND ->
-                transactions.worker(() -> sql.update(
-                        "update payment_refund set next_at = ? where reference = ? and failed_at is null",
-                        clock.now(),
-                        id));
-            case DISPUTE -> flag(providers.cards().readDispute(id));
+            case REFUND -> follow(providers.cards().readRefund(id).chargeReference());
+            case DISPUTE -> follow(providers.cards().readDispute(id).chargeReference());
         }
         transactions.worker(() -> sql.update("update webhook_inbox set next_at = null where event_id = ?", event.id()));
     }
 
-    /** A dispute is only flagged. The invoice stays paid, and staff decide what follows. */
-    private void flag(CardProvider.Dispute dispute) {
-        transactions
-                .worker(() -> sql.first(
-                        """
-                        update payment set dispute_status = ?, dispute_refundable = ?, disputed_at = ?
-                        where reference = ? and kind <> 'BANK_TRANSFER' returning org_id
-                        """,
-                        row -> row.getString(1),
-                        dispute.status(),
-                        dispute.refundable(),
-                        clock.now(),
-                        dispute.chargeReference()))
-                .ifPresent(orgId -> LOG.warnf("dispute %s of %s is %s", dispute.id(), orgId, dispute.status()));
+    /** Books the refunds and disputes of a charge. The reference is null for a charge that has no PaymentIntent. */
+    private void follow(String chargeReference) {
+        find(PAYMENT, Objects.toString(chargeReference, "")).ifPresent(row -> {
+            Payment payment = attempts.advance(row.orgId(), row.id());
+            if (payment.hasArrived()) {
+                refunds.follow(row.orgId(), row.id(), chargeReference);
+                disputes.follow(row.orgId(), row.id(), chargeReference);
+            }
+        });
     }
 
     private Optional<OwnedRow> find(String query, String id) {

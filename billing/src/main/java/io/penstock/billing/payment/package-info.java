@@ -8,6 +8,9 @@
  * metadata before it is made. Webhooks are verified and stored in {@code webhook_inbox}; only the object's id is taken
  * from them.
  *
+ * <p>An event about a refund or a dispute makes billing read all refunds and disputes of that charge and book the
+ * difference. {@code ProviderPoll} queues the same event for each one that the books lack.
+ *
  * <p>An upgrade is charged before its invoice exists ({@code chargeUpfront}) and booked in the transaction that changes
  * the plan ({@code applyUpfront}). A charge that is not booked within 10 minutes is refunded. If the bank asks for
  * authentication, the charge waits for 30 minutes, and the customer's repeated request books it.

@@ -1,5 +1,7 @@
 package io.penstock.billing.payment.provider;
 
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** A provider that also keeps cards. The methods declared here throw {@link ProviderException} if it does not answer. */
@@ -25,6 +27,19 @@ public interface CardProvider extends PaymentProvider {
 
     /** Reads a dispute from the provider. */
     Dispute readDispute(String disputeId);
+
+    Refunded readRefund(String reference);
+
+    /** The refunds of one charge, oldest first, whoever made them. */
+    List<Refunded> refundsOf(String chargeReference);
+
+    /** Oldest first. */
+    List<Dispute> disputesOf(String chargeReference);
+
+    /** The refunds of the whole account that were made since then, also those of other products. */
+    List<Refunded> refundsSince(Instant since);
+
+    List<Dispute> disputesSince(Instant since);
 
     /**
      * Checks a webhook's signature. Returns empty for a genuine event of a type that billing does not use.
@@ -54,7 +69,15 @@ public interface CardProvider extends PaymentProvider {
     }
 
     /** {@code refundable} is true during an inquiry, in which the bank has taken no money yet. */
-    record Dispute(String id, String chargeReference, String status, boolean refundable) {}
+    record Dispute(String id, String chargeReference, long amount, String status, boolean refundable) {}
+
+    /**
+     * A refund that the provider has, which may still be on its way.
+     *
+     * @param refundId the id of the {@link Refund} that it was made for; null if billing did not make it
+     * @param failureCode null unless it has failed or was cancelled
+     */
+    record Refunded(String reference, String chargeReference, String refundId, long amount, String failureCode) {}
 
     /** An event only names the object that changed. Its state is always read from the provider. */
     record Event(String id, Subject subject, String objectId) {}

@@ -4,7 +4,7 @@ package io.penstock.billing.payment.provider;
 public sealed interface RefundResult {
     record Succeeded(String reference) implements RefundResult {}
 
-    /** The provider refused the refund or could not deliver it. Staff have to pay the customer another way. */
+    /** The provider refused the refund or could not deliver it. */
     record Failed(String code) implements RefundResult {}
 
     /** The provider is still working on the refund or did not answer. */

@@ -9,19 +9,15 @@ import com.stripe.model.StripeError;
 import com.stripe.net.RequestOptions;
 import com.stripe.param.PaymentIntentConfirmParams;
 import com.stripe.param.PaymentIntentCreateParams;
-import com.stripe.param.RefundCreateParams;
-import com.stripe.param.RefundListParams;
 import io.penstock.billing.payment.provider.Charge;
 import io.penstock.billing.payment.provider.ChargeResult;
 import io.penstock.billing.payment.provider.ChargeResult.Failure;
-import io.penstock.billing.payment.provider.Refund;
-import io.penstock.billing.payment.provider.RefundResult;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
 /**
- * Charges and refunds at Stripe.
+ * Charges at Stripe.
  *
  * <p>A charge takes two calls. The first creates an unconfirmed PaymentIntent, which moves no money. The second confirms
  * it, after the caller has stored its id. A PaymentIntent succeeds at most once and can always be read by id, so a lost
@@ -49,8 +45,6 @@ final class StripeCharges {
             "transaction_not_allowed");
 
     private static final Set<String> REFUSED_AMOUNTS = Set.of(ChargeResult.TOO_SMALL, "amount_too_large");
-
-    private static final String REFUND_ID = "refund_id";
 
     private final StripeClient client;
 
@@ -157,60 +151,6 @@ final class StripeCharges {
         }
         boolean hard = HARD_DECLINES.contains(code) || "do_not_try_again".equals(error.getAdviceCode());
         return new ChargeResult.Failed(hard ? Failure.HARD_DECLINE : Failure.SOFT_DECLINE, code);
-    }
-
-    /** Looks for the refund before making it, because Stripe may have forgotten the key of an earlier call. */
-    RefundResult refund(Refund refund) {
-        try {
-            com.stripe.model.Refund found = findRefund(refund);
-            return found == null ? createRefund(refund) : result(found);
-        } catch (StripeException e) {
-            return new RefundResult.Unknown(describe(e));
-        }
-    }
-
-    private com.stripe.model.Refund findRefund(Refund refund) throws StripeException {
-        String after = null;
-        while (true) {
-            RefundListParams params = RefundListParams.builder()
-                    .setPaymentIntent(refund.chargeReference())
-                    .setLimit(100L)
-                    .setStartingAfter(after)
-                    .build();
-            var page = client.v1().refunds().list(params);
-            for (com.stripe.model.Refund each : page.getData()) {
-                if (each.getMetadata() != null
-                        && refund.id().equals(each.getMetadata().get(REFUND_ID))) {
-                    return each;
-                }
-            }
-            if (!Boolean.TRUE.equals(page.getHasMore()) || page.getData().isEmpty()) {
-                return null;
-            }
-            after = page.getData().getLast().getId();
-        }
-    }
-
-    private RefundResult createRefund(Refund refund) throws StripeException {
-        RefundCreateParams params = RefundCreateParams.builder()
-                .setPaymentIntent(refund.chargeReference())
-                .setAmount(refund.amount())
-                .putMetadata(REFUND_ID, refund.id())
-                .build();
-        try {
-            return result(client.v1().refunds().create(params, key("refund_" + refund.id())));
-        } catch (InvalidRequestException e) {
-            return new RefundResult.Failed(Objects.toString(e.getCode(), "invalid_request"));
-        }
-    }
-
-    private static RefundResult result(com.stripe.model.Refund refund) {
-        return switch (refund.getStatus()) {
-            case "succeeded" -> new RefundResult.Succeeded(refund.getId());
-            case "failed", "canceled" ->
-                new RefundResult.Failed(Objects.toString(refund.getFailureReason(), refund.getStatus()));
-            default -> new RefundResult.Unknown("the refund is " + refund.getStatus());
-        };
     }
 
     static RequestOptions key(String idempotencyKey) {

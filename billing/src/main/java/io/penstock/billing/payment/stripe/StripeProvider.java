@@ -16,7 +16,9 @@ import io.penstock.billing.payment.provider.ChargeResult;
 import io.penstock.billing.payment.provider.ProviderException;
 import io.penstock.billing.payment.provider.Refund;
 import io.penstock.billing.payment.provider.RefundResult;
+import java.time.Instant;
 import java.util.Currency;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
@@ -35,6 +37,7 @@ public final class StripeProvider implements CardProvider {
 
     private final StripeClient client;
     private final StripeCharges charges;
+    private final StripeRefunds refunds;
     private final StripeWebhooks webhooks;
 
     public StripeProvider(String apiBase, String secretKey, String webhookSecret) {
@@ -50,6 +53,7 @@ public final class StripeProvider implements CardProvider {
                 .setMaxNetworkRetries(0)
                 .build();
         charges = new StripeCharges(client);
+        refunds = new StripeRefunds(client);
         webhooks = new StripeWebhooks(webhookSecret);
     }
 
@@ -60,7 +64,7 @@ public final class StripeProvider implements CardProvider {
 
     @Override
     public RefundResult refund(Refund refund) {
-        return charges.refund(refund);
+        return refunds.refund(refund);
     }
 
     @Override
@@ -161,12 +165,32 @@ public final class StripeProvider implements CardProvider {
 
     @Override
     public Dispute readDispute(String disputeId) {
-        var dispute = call(() -> client.v1().disputes().retrieve(disputeId));
-        return new Dispute(
-                dispute.getId(),
-                dispute.getPaymentIntent(),
-                dispute.getStatus(),
-                Boolean.TRUE.equals(dispute.getIsChargeRefundable()));
+        return call(() -> refunds.readDispute(disputeId));
+    }
+
+    @Override
+    public Refunded readRefund(String reference) {
+        return call(() -> refunds.readRefund(reference));
+    }
+
+    @Override
+    public List<Refunded> refundsOf(String chargeReference) {
+        return call(() -> refunds.refundsOf(chargeReference));
+    }
+
+    @Override
+    public List<Dispute> disputesOf(String chargeReference) {
+        return call(() -> refunds.disputesOf(chargeReference));
+    }
+
+    @Override
+    public List<Refunded> refundsSince(Instant since) {
+        return call(() -> refunds.refundsSince(since));
+    }
+
+    @Override
+    public List<Dispute> disputesSince(Instant since) {
+        return call(() -> refunds.disputesSince(since));
     }
 
     @Override

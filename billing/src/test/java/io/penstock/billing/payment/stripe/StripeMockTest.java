@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -59,6 +60,8 @@ class StripeMockTest {
                         "POST /v1/payment_intents/pi/cancel",
                         "GET /v1/refunds",
                         "POST /v1/refunds",
+                        "GET /v1/refunds/re",
+                        "GET /v1/disputes",
                         "GET /v1/disputes/dp");
 
         Process mock = new ProcessBuilder(
@@ -85,6 +88,15 @@ class StripeMockTest {
                     .startsWith("cs_");
             assertThat(provider.advance(charge(Ids.next("x"), "pm_1", null, null, false)))
                     .isInstanceOf(ChargeResult.Prepared.class);
+            assertThat(provider.refundsOf("pi_1")).singleElement().satisfies(refund -> {
+                assertThat(refund.reference()).startsWith("re_");
+                assertThat(refund.amount()).isPositive();
+                assertThat(refund.failureCode()).isNull();
+            });
+            assertThat(provider.disputesSince(Instant.EPOCH)).singleElement().satisfies(dispute -> {
+                assertThat(dispute.amount()).isPositive();
+                assertThat(dispute.status()).isNotBlank();
+            });
         } finally {
             mock.destroyForcibly().waitFor();
         }
@@ -101,6 +113,12 @@ class StripeMockTest {
             pay(provider, card, "http://127.0.0.1/invoice", false);
             pay(provider, card, null, true);
             provider.readDispute(stripe.dispute(card));
+            String charge = provider.readRefund(stripe.refundInDashboard(card, 100, "pending"))
+                    .chargeReference();
+            provider.refundsOf(charge);
+            provider.disputesOf(charge);
+            provider.refundsSince(Instant.EPOCH);
+            provider.disputesSince(Instant.EPOCH);
             provider.removeCard(card);
             return stripe.requests();
         }

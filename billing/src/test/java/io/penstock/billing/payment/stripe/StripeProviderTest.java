@@ -107,7 +107,7 @@ class StripeProviderTest {
         stripe.change(made, "{\"status\":\"canceled\"}");
         assertThat(provider.refund(first)).isEqualTo(new RefundResult.Failed("canceled"));
 
-        assertThat(provider.refund(new Refund("ref_2", intent, 2701)))
+        assertThat(provider.refund(new Refund("ref_2", intent, 2901)))
                 .isEqualTo(new RefundResult.Failed("amount_too_large"));
         assertThat(provider.refund(new Refund("ref_3", intent, 2000))).isInstanceOf(RefundResult.Succeeded.class);
         assertThat(stripe.refunded(card)).containsExactly(700L, 2000L);

@@ -30,6 +30,7 @@ public final class TestingStripe implements AutoCloseable {
     public static final String SECRET_KEY = "sk_test_12345";
     public static final String WEBHOOK_SECRET = "whsec_testing";
 
+    private static final int PAGE_SIZE = 10;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /** What happens to one request. */
@@ -193,10 +194,46 @@ public final class TestingStripe implements AutoCloseable {
         ObjectNode intent = intents(card, "succeeded").getLast();
         ObjectNode dispute = create("dp", "dispute")
                 .put("status", "needs_response")
+                .put("amount", intent.get("amount").asLong())
                 .put("payment_intent", text(intent, "id"))
                 .put("customer", text(intent, "customer"));
         publish("charge.dispute.created", dispute);
         return text(dispute, "id");
+    }
+
+    /** Opens a dispute of a part of the card's latest successful charge. */
+    public synchronized String dispute(String card, long amount) {
+        String id = dispute(card);
+        objects.get(id).put("amount", amount);
+        return id;
+    }
+
+    /** Refunds a part of the card's latest successful charge as the operator would at Stripe. Returns the refund's id. */
+    public synchronized String refundInDashboard(String card, long amount, String status) {
+        ObjectNode refund =
+                createRefund(intents(card, "succeeded").getLast(), amount).put("status", status);
+        publish("refund.created", refund);
+        return text(refund, "id");
+    }
+
+    public synchronized void updateRefund(String id, String status) {
+        publish(
+                status.equals("failed") ? "refund.failed" : "refund.updated",
+                objects.get(id).put("status", status));
+    }
+
+    /** What the operator's account has kept of the card's charges, after refunds and lost disputes. */
+    public synchronized long kept(String card) {
+        long kept = 0;
+        for (ObjectNode intent : intents(card, "succeeded")) {
+            kept += intent.get("amount").asLong() - refundedOf(intent);
+            for (ObjectNode dispute : find("dispute", "payment_intent", text(intent, "id"))) {
+                kept -= text(dispute, "status").equals("lost")
+                        ? dispute.get("amount").asLong()
+                        : 0;
+            }
+        }
+        return kept;
     }
 
     /** Makes the card's refunds bounce after they were reported as successful. */
@@ -316,11 +353,8 @@ public final class TestingStripe implements AutoCloseable {
                                 .put("card", form.get("payment_method")))
                         : error(400, "invalid_request_error", "payment_method_unexpected_state");
             case "POST /v1/refunds" -> refund(form);
-            case "GET /v1/refunds" -> {
-                ObjectNode list = JSON.createObjectNode().put("object", "list").put("has_more", false);
-                list.putArray("data").addAll(find("refund", "payment_intent", form.get("payment_intent")));
-                yield ok(list);
-            }
+            case "GET /v1/refunds" -> list("refund", form);
+            case "GET /v1/disputes" -> list("dispute", form);
             default -> onObject(request, form);
         };
     }
@@ -377,21 +411,43 @@ public final class TestingStripe implements AutoCloseable {
     private Answer refund(Map<String, String> form) {
         ObjectNode intent = objects.get(form.get("payment_intent"));
         long amount = Long.parseLong(form.get("amount"));
-        long earlier = amounts(find("refund", "payment_intent", text(intent, "id"))).stream()
-                .mapToLong(Long::longValue)
-                .sum();
-        if (!text(intent, "status").equals("succeeded")
-                || earlier + amount > intent.get("amount").asLong()) {
-            return error(400, "invalid_request_error", "amount_too_large");
+        long left = intent.get("amount").asLong() - refundedOf(intent);
+        if (!text(intent, "status").equals("succeeded") || amount > left) {
+            return error(400, "invalid_request_error", left == 0 ? "charge_already_refunded" : "amount_too_large");
         }
-        ObjectNode refund = create("re", "refund")
+        ObjectNode refund = createRefund(intent, amount);
+        refund.putObject("metadata").put("refund_id", form.get("metadata[refund_id]"));
+        publish("refund.created", refund);
+        return ok(refund);
+    }
+
+    private ObjectNode createRefund(ObjectNode intent, long amount) {
+        return create("re", "refund")
                 .put("status", "succeeded")
                 .put("amount", amount)
                 .put("payment_intent", text(intent, "id"))
                 .put("customer", text(intent, "customer"))
                 .put("card", text(intent, "card"));
-        refund.putObject("metadata").put("refund_id", form.get("metadata[refund_id]"));
-        return ok(refund);
+    }
+
+    private long refundedOf(ObjectNode intent) {
+        return find("refund", "payment_intent", text(intent, "id")).stream()
+                .filter(refund -> !List.of("failed", "canceled").contains(text(refund, "status")))
+                .mapToLong(refund -> refund.get("amount").asLong())
+                .sum();
+    }
+
+    /** Newest first, in pages that are small enough for tests to need several. */
+    private Answer list(String kind, Map<String, String> form) {
+        List<ObjectNode> all = (form.containsKey("payment_intent")
+                        ? find(kind, "payment_intent", form.get("payment_intent"))
+                        : find(kind, "object", kind))
+                .reversed();
+        int from = form.containsKey("starting_after") ? all.indexOf(objects.get(form.get("starting_after"))) + 1 : 0;
+        int to = Math.min(all.size(), from + PAGE_SIZE);
+        ObjectNode list = JSON.createObjectNode().put("object", "list").put("has_more", to < all.size());
+        list.putArray("data").addAll(all.subList(from, to));
+        return ok(list);
     }
 
     private ObjectNode create(String prefix, String kind) {

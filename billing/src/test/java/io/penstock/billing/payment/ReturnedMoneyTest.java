@@ -1,0 +1,247 @@
+package io.penstock.billing.payment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.billing.ledger.Ledger;
+import io.penstock.billing.ledger.LedgerAccount;
+import io.penstock.billing.payment.stripe.TestingStripe.Delivery;
+import io.penstock.billing.payment.stripe.TestingStripe.Fault;
+import io.penstock.billing.testing.TestingControlPlane.Answer;
+import io.quarkus.test.junit.QuarkusTest;
+import jakarta.inject.Inject;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Refunds and disputes that start at Stripe. After each test the ledger's cash is what Stripe has kept. */
+@QuarkusTest
+class ReturnedMoneyTest extends PayingTest {
+    @Inject
+    Ledger ledger;
+
+    @Inject
+    PaymentAlerts alerts;
+
+    private Org org;
+    private String card;
+    private String invoice;
+    private long transferred;
+
+    enum Hooks {
+        IN_ORDER,
+        TWICE_AND_BACKWARDS,
+        MISSED
+    }
+
+    @BeforeEach
+    void payAnInvoiceByCard() {
+        startMonth();
+        org = payingOrg();
+        card = addCard(org);
+        invoice = issue(org, 2900);
+        worker.round();
+        assertThat(stripe.charged(card)).containsExactly(2900L);
+    }
+
+    @AfterEach
+    void theBooksFollowTheMoney() {
+        assertThat(balance(LedgerAccount.CASH)).isEqualTo(stripe.kept(card) + transferred);
+        assertThat(api().get("/staff/reconciliation").expect(200).get("checks"))
+                .filteredOn(check -> check.get("name").asText().startsWith("ledger"))
+                .isNotEmpty()
+                .allSatisfy(check -> assertThat(check.get("detail").asText()).doesNotContain(org.id()));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void refundsInTheDashboardAreBookedOnce(Hooks hooks) {
+        String pending = stripe.refundInDashboard(card, 1000, "pending");
+        learn(hooks);
+        assertThat(refunded()).isEqualTo(1000);
+
+        stripe.updateRefund(pending, "succeeded");
+        stripe.refundInDashboard(card, 1900, "succeeded");
+        learn(hooks);
+        learn(Hooks.MISSED);
+
+        assertThat(refunded()).isEqualTo(2900);
+        assertThat(mails(org, "Credit note")).hasSize(2);
+        assertThat(refund(1).status()).isBetween(400, 422);
+        assertThat(ownAlerts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aRefundThatFailsLaterBecomesCreditWhichASecondTryReturns(Hooks hooks) {
+        String first = stripe.refundInDashboard(card, 2900, "succeeded");
+        learn(hooks);
+        stripe.updateRefund(first, "failed");
+        learn(hooks);
+        learn(Hooks.MISSED);
+        assertThat(creditBalance(org)).isEqualTo(2900);
+        assertThat(balance(LedgerAccount.CASH)).isEqualTo(2900);
+        assertThat(ownAlerts()).singleElement().asString().contains("29.00 USD was not refunded", "credit");
+
+        stripe.refundInDashboard(card, 2900, "succeeded");
+        learn(hooks);
+        assertThat(creditBalance(org)).isZero();
+        assertThat(mails(org, "Credit note")).hasSize(1);
+        assertThat(ownAlerts()).isEmpty();
+    }
+
+    @Test
+    void aRefundThatFailedBeforeBillingHeardOfItChangesNothing() {
+        stripe.updateRefund(stripe.refundInDashboard(card, 1000, "pending"), "failed");
+        learn(Hooks.TWICE_AND_BACKWARDS);
+
+        assertThat(refunded()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2900,2900", "1000,1000", "1000,2900", "2900,1000"})
+    void staffsRefundDoesNotPayAgainWhatBillingHasNotHeardOf(long inDashboard, long byStaff) {
+        stripe.refundInDashboard(card, inDashboard, "succeeded");
+        refund(byStaff).expect(200);
+        worker.round();
+        learn(Hooks.IN_ORDER);
+
+        long once = Math.max(inDashboard, byStaff);
+        assertThat(stripe.kept(card)).isEqualTo(2900 - once);
+        assertThat(refunded()).isEqualTo(once);
+        assertThat(creditBalance(org)).isZero();
+        assertThat(ownAlerts()).isEmpty();
+    }
+
+    @Test
+    void staffsOwnRefundIsNotTakenForAnotherWhenItsAnswerIsLost() {
+        stripe.faults(request -> request.equals("POST /v1/refunds") ? Fault.LOST_ANSWER : Fault.NONE);
+        refund(600).expect(200);
+        worker.round();
+        learn(Hooks.IN_ORDER);
+        learn(Hooks.MISSED);
+
+        assertThat(stripe.refunded(card)).containsExactly(600L);
+        assertThat(refunded()).isEqualTo(600);
+    }
+
+    @Test
+    void refundingADoublePaymentTakesItsCreditAndLeavesTheInvoice() {
+        transfer(2900);
+        stripe.refundInDashboard(card, 2900, "succeeded");
+        learn(Hooks.IN_ORDER);
+
+        assertThat(creditBalance(org)).isZero();
+        assertThat(refunded()).isZero();
+        assertThat(status(org, invoice)).isEqualTo("paid");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLostDisputeOpensTheInvoiceAndTheCardIsNotChargedForItAgain(Hooks hooks) {
+        String dispute = stripe.dispute(card);
+        learn(hooks);
+        assertThat(status(org, invoice)).isEqualTo("paid");
+
+        stripe.updateDispute(dispute, "lost", false);
+        learn(hooks);
+        pass(Duration.ofDays(3));
+
+        assertThat(due()).isEqualTo(2900);
+        assertThat(stripe.charged(card)).containsExactly(2900L);
+        assertThat(mails(org, "Payment reversed")).singleElement().asString().contains("dispute");
+        assertThat(ownAlerts()).isEmpty();
+        pay(org, invoice).expect(200);
+        refund(500).expect(200);
+        worker.round();
+    }
+
+    @Test
+    void aWonDisputeChangesNothingAndALateWinBooksTheMoneyAgain() {
+        stripe.updateDispute(stripe.dispute(card), "won", false);
+        learn(Hooks.TWICE_AND_BACKWARDS);
+        assertThat(mails(org, "Payment reversed")).isEmpty();
+
+        String second = stripe.dispute(card, 900);
+        stripe.updateDispute(second, "lost", false);
+        learn(Hooks.IN_ORDER);
+        assertThat(due()).isEqualTo(900);
+
+        stripe.updateDispute(second, "won", false);
+        learn(Hooks.MISSED);
+        assertThat(status(org, invoice)).isEqualTo("paid");
+    }
+
+    @Test
+    void aDisputeOfTheWholeAfterARefundBillsWhatTheBankTook() {
+        stripe.refundInDashboard(card, 1000, "succeeded");
+        stripe.updateDispute(stripe.dispute(card), "lost", false);
+        learn(Hooks.MISSED);
+
+        assertThat(balance(LedgerAccount.RECEIVABLE)).isEqualTo(2900);
+    }
+
+    @Test
+    void aDisputeOfAVoidInvoiceWhoseMoneyWasReturnedBillsItAgain() {
+        String voided = issue(org, 5000);
+        stripe.beforeAnsweringConfirmations(() -> staff(org, "/invoices/" + voided + "/actions/void", NOTE));
+        worker.round();
+        String credit = transactions.tenant(org.id(), () -> sql.one("select id from credit", row -> row.getString(1)));
+        staff(org, "/credits/" + credit + "/actions/refund", "{\"amount\":5000,\"note\":\"Sent\"}")
+                .expect(200);
+        transferred = -5000;
+
+        stripe.updateDispute(stripe.dispute(card), "lost", false);
+        learn(Hooks.IN_ORDER);
+
+        assertThat(balance(LedgerAccount.RECEIVABLE)).isEqualTo(5000);
+    }
+
+    private void learn(Hooks hooks) {
+        List<Delivery> webhooks = stripe.takeWebhooks(card);
+        switch (hooks) {
+            case IN_ORDER -> deliver(webhooks);
+            case TWICE_AND_BACKWARDS -> {
+                deliver(webhooks.reversed());
+                deliver(webhooks);
+            }
+            case MISSED -> clock.advance(Duration.ofMinutes(61));
+        }
+        inFourProcesses(worker::round);
+    }
+
+    private void transfer(long amount) {
+        markPaid(org, invoice, amount).expect(200);
+        transferred += amount;
+    }
+
+    private Answer refund(long amount) {
+        return staff(
+                org, "/invoices/" + invoice + "/actions/refund", "{\"amount\":" + amount + ",\"note\":\"Outage\"}");
+    }
+
+    private long refunded() {
+        return transactions.tenant(
+                org.id(),
+                () -> sql.one(
+                        "select -coalesce(sum(total), 0) from invoice where corrects = ?",
+                        row -> row.getLong(1),
+                        invoice));
+    }
+
+    private long due() {
+        return invoice(org, invoice).get("amount_due").asLong();
+    }
+
+    private long balance(LedgerAccount account) {
+        return transactions.tenant(org.id(), () -> ledger.balance(org.id(), account));
+    }
+
+    private List<String> ownAlerts() {
+        return transactions.tenant(org.id(), alerts::open);
+    }
+}
