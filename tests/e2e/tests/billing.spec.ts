@@ -132,7 +132,7 @@ test('an upgrade to a plan that the operator has just added is charged pro rata'
     country: 'pl',
   });
   await expect.poll(async () => JSON.stringify(await payer.call('GET', '/plans'))).toContain('"metered"');
-  // The hour of a plan change is split between both plans, so the test keeps it free of traffic.
+  // A report that spans the change of plan is divided by time, so the test waits for the traffic so far.
   await expect.poll(() => used('egress_bytes')).toBe(refusalBytes);
   clock('--advance', '1h');
   await payer.call('PUT', `/orgs/${org}/subscription`, { plan: 'metered' });

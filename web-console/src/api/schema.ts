@@ -13501,7 +13501,7 @@ export interface components {
             amount: number;
             /** @description The use since the present plan began, within this month. A decimal number in `unit`. */
             plan_quantity?: string;
-            /** @description The present plan's allowance for its part of the month, as it is billed. A decimal number in `unit`. */
+            /** @description What earlier plans have left of the month's allowance, as it is billed. A decimal number in `unit`. */
             plan_included?: string;
         };
         UsageSummaryProject: {

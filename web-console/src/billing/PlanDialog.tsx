@@ -72,7 +72,7 @@ function Allowances({ plan, preview }: { plan: Plan; preview: SubscriptionPrevie
         </tbody>
       </table>
       <p className="small ink2">
-        These are prorated like the fee, and replace what is left of your present plan’s. Use beyond them is charged.
+        Each plan adds the share for its time this month, less what you have used. Use beyond this is charged.
       </p>
     </div>
   );

@@ -220,7 +220,7 @@ UsageSummaryMeter:
     amount: {type: integer, description: In the minor unit of the currency., format: int64}
     plan_quantity: {type: string, description: 'The use since the present plan began, within this month. A decimal number in `unit`.',
       pattern: '^-?[0-9]+(\.[0-9]+)?$'}
-    plan_included: {type: string, description: 'The present plan''s allowance for its part of the month, as it is billed. A decimal
+    plan_included: {type: string, description: 'What earlier plans have left of the month''s allowance, as it is billed. A decimal
         number in `unit`.', pattern: '^-?[0-9]+(\.[0-9]+)?$'}
 
 UsageSummaryProject:

@@ -2,6 +2,7 @@ package io.penstock.billing.metering;
 
 import io.penstock.billing.metering.Owners.Owner;
 import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.usage.Divisions;
 import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageColumns;
 import io.penstock.billing.usage.UsageWriter;
@@ -13,6 +14,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Sorts one transaction's usage into the organisations' hours, or holds it back. Times are those of billing's clock. */
 final class Attribution {
@@ -24,6 +26,7 @@ final class Attribution {
     private final Sql sql;
     private final UsageWriter writer;
     private final Map<String, List<Owner>> owners;
+    private final Map<String, List<Instant>> divisions;
     private final Instant now;
     private final Instant firstBillable;
     private final Map<Bucket, Usage> billable = new HashMap<>();
@@ -36,26 +39,43 @@ final class Attribution {
 
     private record Held(Reason reason, String publicKey, Instant hour) {}
 
-    Attribution(Sql sql, UsageWriter writer, Map<String, List<Owner>> owners, Instant now) {
+    Attribution(Sql sql, UsageWriter writer, Divisions divisions, Map<String, List<Owner>> owners, Instant now) {
         this.sql = sql;
         this.writer = writer;
         this.owners = owners;
         this.now = now;
         this.firstBillable =
                 BillingPeriod.of(now.minus(MAX_LATENESS).minusMillis(1)).start();
+        this.divisions = divisions.of(
+                owners.values().stream()
+                        .map(history -> history.getFirst().orgId())
+                        .distinct()
+                        .toList(),
+                firstBillable);
     }
 
     void add(String publicKey, Instant from, Instant to, Usage usage) {
         List<Owner> history = owners.getOrDefault(publicKey, List.of());
-        List<Instant> moves = history.stream().skip(1).map(Owner::validFrom).toList();
-        HourlySpread.spread(from, to, usage, moves, (start, part) -> {
+        List<Instant> divided = history.isEmpty()
+                ? List.of()
+                : divisions.getOrDefault(history.getFirst().orgId(), List.of());
+        List<Instant> cuts = Stream.concat(history.stream().skip(1).map(Owner::validFrom), divided.stream())
+                .sorted()
+                .toList();
+        HourlySpread.spread(from, to, usage, cuts, (start, part) -> {
             Instant hour = start.truncatedTo(ChronoUnit.HOURS);
             if (history.isEmpty()) {
                 held.merge(new Held(Reason.UNKNOWN_KEY, publicKey, hour), part, Usage::plus);
             } else if (!hour.isBefore(firstBillable)) {
                 Owner owner = ownerAt(history, start);
                 billable.merge(
-                        new Bucket(owner.orgId(), owner.accountId(), owner.projectId(), hour), part, Usage::plus);
+                        new Bucket(
+                                owner.orgId(),
+                                owner.accountId(),
+                                owner.projectId(),
+                                Divisions.startOfPart(divided, start)),
+                        part,
+                        Usage::plus);
             } else if (!part.withConnections(0).isEmpty()) {
                 held.merge(new Held(Reason.TOO_LATE, publicKey, hour), part, Usage::plus);
             }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.store.Transactions;
+import io.penstock.billing.usage.Divisions;
 import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageColumns;
 import io.penstock.billing.usage.UsageWriter;
@@ -43,6 +44,7 @@ public class Intake {
     private final IntakeStore store;
     private final Owners owners;
     private final UsageWriter writer;
+    private final Divisions divisions;
     private final BillingClock clock;
 
     private record HeldHour(String publicKey, Instant hour, Usage usage) {}
@@ -53,12 +55,14 @@ public class Intake {
             IntakeStore store,
             Owners owners,
             UsageWriter writer,
+            Divisions divisions,
             BillingClock clock) {
         this.transactions = transactions;
         this.sql = sql;
         this.store = store;
         this.owners = owners;
         this.writer = writer;
+        this.divisions = divisions;
         this.clock = clock;
     }
 
@@ -108,7 +112,7 @@ public class Intake {
         findings.addAll(rule.findings());
         store.quarantine(findings, now);
 
-        Attribution attribution = new Attribution(sql, writer, owners.of(keys), clock.now());
+        Attribution attribution = new Attribution(sql, writer, divisions, owners.of(keys), clock.now());
         for (DeltaRule.Delta delta : rule.deltas()) {
             // Only the end is converted, so that a move of billing's clock does not stretch the interval.
             Instant to = clock.at(delta.to());
@@ -192,7 +196,7 @@ public class Intake {
         if (!hours.isEmpty()) {
             List<String> keys =
                     hours.stream().map(HeldHour::publicKey).distinct().toList();
-            Attribution attribution = new Attribution(sql, writer, owners.of(keys), clock.now());
+            Attribution attribution = new Attribution(sql, writer, divisions, owners.of(keys), clock.now());
             hours.forEach(held -> attribution.add(held.publicKey(), held.hour(), held.hour(), held.usage()));
             attribution.flush();
         }

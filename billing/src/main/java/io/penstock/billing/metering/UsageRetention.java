@@ -54,6 +54,8 @@ public class UsageRetention {
                 carrying(
                         "metering_counter", "select ctid from metering_counter where received_at < ?", "public_key", 1),
                 realNow.minus(DeltaRule.COUNTER_RETENTION).minus(Duration.ofDays(1)));
+        deleteAll(plain("usage_part", "starts_at < ?"), firstKept);
+        deleteAll(plain("usage_division", "starts_at < ?"), firstKept);
         deleteAll(plain("usage_late", "month < ?"), firstKept);
         deleteAll(plain("metering_report", "received_at < ?"), realNow.minus(DIGESTS));
         deleteAll(plain("metering_quarantine", "received_at < ?"), realNow.minus(QUARANTINE));

@@ -3,6 +3,7 @@ package io.penstock.billing.rating;
 import io.penstock.billing.money.BillingPeriod;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 
 /** Whole seconds from {@code from} up to, and without, {@code to}. */
 public record Interval(Instant from, Instant to) {
@@ -12,6 +13,11 @@ public record Interval(Instant from, Instant to) {
 
     public long seconds() {
         return Duration.between(from, to).toSeconds();
+    }
+
+    /** The full hours in this interval, which may be none. */
+    Interval wholeHours() {
+        return within(from.plusSeconds(3599).truncatedTo(ChronoUnit.HOURS), to.truncatedTo(ChronoUnit.HOURS));
     }
 
     /** The part between two instants, which may be empty. A null {@code end} is open. */

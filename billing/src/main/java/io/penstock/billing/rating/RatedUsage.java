@@ -7,8 +7,8 @@ import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.money.Money;
 import io.penstock.billing.usage.Usage;
 import java.math.BigDecimal;
-import java.math.BigInteger;
-import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +20,7 @@ import java.util.function.Function;
  *
  * @param windows the time whose usage counts
  * @param quantity in the meter's unit, rounded for display, like {@code included}
+ * @param shared whether other phases draw on the same allowance
  */
 public record RatedUsage(
         Phase phase,
@@ -27,87 +28,43 @@ public record RatedUsage(
         List<Interval> windows,
         BigDecimal quantity,
         BigDecimal included,
+        boolean shared,
         long amount,
         String currency) {
 
-    private static final MeterTerms UNMETERED = new MeterTerms(BigDecimal.ZERO, false, null, null, List.of());
+    private static final String SHARED = " (the month's plans share one allowance)";
 
-    /** Rates every meter for the part of {@code phase} that lies in {@code period}; nothing if there is no such part. */
+    /** Rates every meter for each phase that has time in {@code period}, in the order of the phases. */
     public static List<RatedUsage> of(
-            Timeline timeline, Phase phase, BillingPeriod period, String currency, Function<Interval, Usage> source) {
-        Interval span = phase.within(period);
-        if (span.seconds() == 0) {
-            return List.of();
-        }
+            Timeline timeline, BillingPeriod period, String currency, Function<Interval, Usage> source) {
         Map<Interval, Usage> read = new HashMap<>();
-        List<RatedUsage> rated = new ArrayList<>();
-        for (PricedMeter meter : PricedMeter.values()) {
-            List<Interval> windows = timeline.accruing(span, meter.stored());
-            if (meter == PricedMeter.CONNECTIONS && windows.size() > 1) {
-                // Percentiles of parts cannot be combined.
-                windows = List.of(new Interval(
-                        windows.getFirst().from(), windows.getLast().to()));
-            }
-            BigInteger raw = windows.stream()
-                    .map(window -> read.computeIfAbsent(window, source).of(meter.key()))
-                    .reduce(BigInteger.ZERO, BigInteger::add);
-            long seconds = meter == PricedMeter.CONNECTIONS ? timeline.secondsInService(span) : span.seconds();
-            rated.add(rate(phase, new Item(phase.number(), period, meter), windows, raw, seconds, currency));
-        }
-        return rated;
-    }
-
-    /**
-     * For a part of a month, a sum gets that part of its allowance and tiers. Connections are a level: they keep the
-     * whole allowance and cost that part of the price.
-     */
-    private static RatedUsage rate(
-            Phase phase, Item item, List<Interval> windows, BigInteger raw, long seconds, String currency) {
-        MeterTerms terms = phase.plan().meters().getOrDefault(item.meter(), UNMETERED);
-        boolean level = item.meter() == PricedMeter.CONNECTIONS;
-        BigDecimal month = BigDecimal.valueOf(item.period().seconds());
-        BigDecimal part = BigDecimal.valueOf(seconds);
-        BigDecimal rawPerUnit = item.meter().rawPerUnit(item.period().seconds());
-        BigDecimal denominator = rawPerUnit.multiply(month);
-
-        BigDecimal used = new BigDecimal(raw).multiply(month);
-        BigDecimal share = rawPerUnit.multiply(level ? month : part);
-        BigDecimal included = terms.included().multiply(share);
-        BigDecimal price = phase.chargeable()
-                ? UsagePrice.of(terms, currency, used.subtract(included), share, denominator)
-                : BigDecimal.ZERO;
-        long amount = Money.round(price.multiply(level ? part : month), denominator.multiply(month), currency);
-        return new RatedUsage(
-                phase,
-                item,
-                windows,
-                Wording.quantity(used, denominator),
-                Wording.quantity(included, denominator),
-                amount,
-                currency);
+        return Arrays.stream(PricedMeter.values())
+                .flatMap(meter -> new MeterMonth(
+                                timeline, period, meter, currency, window -> read.computeIfAbsent(window, source))
+                        .rate().stream())
+                .sorted(Comparator.comparingInt(use -> use.phase().number()))
+                .toList();
     }
 
     public MeterTerms terms() {
-        return phase.plan().meters().getOrDefault(item.meter(), UNMETERED);
+        return phase.terms(item.meter());
     }
 
     /** The line for a month that is billed for the first time. A meter without a price or without use has none. */
     public Optional<Charge> charge() {
         return phase.chargeable() && terms().priced() && quantity.signum() > 0
-                ? Optional.of(line(LineKind.USAGE, subject(), amount, amount))
+                ? Optional.of(line(LineKind.USAGE, subject() + (shared ? SHARED : ""), amount, amount))
                 : Optional.empty();
     }
 
-    /** The difference to what was billed before. The line shows the month's whole quantity as it is now known. */
-    public Optional<Charge> correction(Map<Item, Billed> billed) {
-        Billed before = billed.getOrDefault(item, Billed.NOTHING);
-        long difference = amount - before.rated();
+    /** A change of what was billed before. The line shows the month's whole quantity as it is now known. */
+    Optional<Charge> correction(Billed before, long difference) {
         long owed = Math.max(difference, -Math.max(0, before.charged()));
         if (owed == 0) {
             return Optional.empty();
         }
         String description = subject() + ": corrected from " + Money.format(before.rated(), currency) + " to "
-                + Money.format(amount, currency);
+                + Money.format(before.rated() + difference, currency);
         return Optional.of(line(owed > 0 ? LineKind.ADJUSTMENT : LineKind.CREDIT, description, owed, difference));
     }
 

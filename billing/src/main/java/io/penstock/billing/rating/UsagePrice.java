@@ -36,6 +36,21 @@ final class UsagePrice {
         };
     }
 
+    /** Like {@link #of}, for the units from {@code from} to {@code to} of a month whose whole excess is {@code total}. */
+    static BigDecimal between(
+            MeterTerms terms,
+            String currency,
+            BigDecimal from,
+            BigDecimal to,
+            BigDecimal total,
+            BigDecimal share,
+            BigDecimal denominator) {
+        return terms.pricing() == MeterTerms.Pricing.VOLUME
+                ? to.subtract(from)
+                        .multiply(tierOf(terms, total, share).unitPrices().get(currency))
+                : of(terms, currency, to, share, denominator).subtract(of(terms, currency, from, share, denominator));
+    }
+
     /** The price in minor units of {@code excess} units in a whole month. */
     static long ofMonth(MeterTerms terms, String currency, BigDecimal excess) {
         return Money.round(of(terms, currency, excess, BigDecimal.ONE, BigDecimal.ONE), currency);

@@ -31,7 +31,7 @@ public record Estimate(
      * @param quantity the use in the whole month
      * @param included the value of {@code quantity} at which the present plan's allowance ends; 0 without an allowance
      * @param planQuantity the use on the present plan
-     * @param planIncluded the present plan's allowance for its part of the month
+     * @param planIncluded what earlier plans have left of the month's allowance
      */
     public record Meter(
             String meter,

@@ -56,9 +56,7 @@ public class Estimates {
             Function<Interval, Usage> source = window -> stored.computeIfAbsent(
                             window, unread -> usage.between(orgId, unread.from(), unread.to(), UsageTotals.EVERYTHING))
                     .plus(window.to().equals(period.end()) ? more : Usage.NONE);
-            List<RatedUsage> rated = timeline.phases().stream()
-                    .flatMap(phase -> RatedUsage.of(timeline, phase, period, currency, source).stream())
-                    .toList();
+            List<RatedUsage> rated = RatedUsage.of(timeline, period, currency, source);
             List<Charge> charges = new ArrayList<>(Fees.due(timeline, period, currency, Map.of()));
             rated.forEach(use -> use.charge().ifPresent(charges::add));
             Phase present = timeline.present();
@@ -91,8 +89,9 @@ public class Estimates {
         BigDecimal planQuantity = onPlan.map(RatedUsage::quantity).orElse(BigDecimal.ZERO);
         BigDecimal allowance =
                 cap != null ? cap : onPlan.map(RatedUsage::included).orElse(BigDecimal.ZERO);
-        // What an earlier plan left of its allowance is gone, and what was used on it does not count against this one.
-        BigDecimal included = meter == PricedMeter.CONNECTIONS || allowance.signum() == 0
+        boolean hasAllowance = allowance.signum() > 0
+                || onPlan.filter(use -> use.terms().included().signum() > 0).isPresent();
+        BigDecimal included = meter == PricedMeter.CONNECTIONS || !hasAllowance
                 ? allowance
                 : allowance.add(quantity).subtract(planQuantity);
         return new Estimate.Meter(

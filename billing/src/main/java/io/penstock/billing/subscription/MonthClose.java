@@ -9,6 +9,7 @@ import io.penstock.billing.rating.Charge;
 import io.penstock.billing.rating.Fees;
 import io.penstock.billing.rating.Interval;
 import io.penstock.billing.rating.Item;
+import io.penstock.billing.rating.LateUsage;
 import io.penstock.billing.rating.LineKind;
 import io.penstock.billing.rating.Phase;
 import io.penstock.billing.rating.RatedUsage;
@@ -20,7 +21,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Closes one month of one organisation. */
 @ApplicationScoped
@@ -95,8 +95,10 @@ public class MonthClose {
         rate(customer, timeline, period, period.end(), cutOff)
                 .forEach(use -> use.charge().ifPresent(charges::add));
         for (BillingPeriod month : changed) {
-            rate(customer, timeline, month, month.end(), cutOff)
-                    .forEach(use -> use.correction(billed).ifPresent(charges::add));
+            charges.addAll(LateUsage.corrections(
+                    rate(customer, timeline, month, month.end(), previousCutOff),
+                    rate(customer, timeline, month, month.end(), cutOff),
+                    billed));
         }
         charges.addAll(Fees.due(timeline, period.next(), customer.currency, billed));
         return charges;
@@ -105,27 +107,20 @@ public class MonthClose {
     /** What a usage line would charge if nothing had been used from {@code until} on. */
     private long usageBefore(Customer customer, Timeline timeline, Charge charge, Instant until, Instant cutOff) {
         Item item = charge.basis().item();
-        long rated = rate(customer, timeline, item.period(), until, cutOff)
+        long rated = rate(customer, timeline, item.period(), until, cutOff).stream()
                 .filter(use -> use.item().equals(item))
                 .mapToLong(RatedUsage::amount)
                 .sum();
         return Math.min(rated, charge.amount());
     }
 
-    private Stream<RatedUsage> rate(
+    private List<RatedUsage> rate(
             Customer customer, Timeline timeline, BillingPeriod period, Instant until, Instant cutOff) {
-        return timeline.phases().stream()
-                .filter(Phase::chargeable)
-                .flatMap(phase -> RatedUsage.of(
-                        timeline,
-                        phase,
-                        period,
-                        customer.currency,
-                        window -> usage.between(
-                                customer.orgId,
-                                window.from(),
-                                until.isBefore(window.to()) ? until : window.to(),
-                                cutOff))
-                        .stream());
+        return RatedUsage.of(
+                timeline,
+                period,
+                customer.currency,
+                window -> usage.between(
+                        customer.orgId, window.from(), until.isBefore(window.to()) ? until : window.to(), cutOff));
     }
 }

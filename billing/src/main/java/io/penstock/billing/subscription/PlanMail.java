@@ -14,6 +14,9 @@ import java.util.List;
 /** Mails about changes of plan. A closed organisation gets none. */
 @Singleton
 class PlanMail {
+    private static final String PRORATED =
+            "This month's fee is prorated, and both plans add their share to the month's allowances.";
+
     private final Notices notices;
 
     PlanMail(Notices notices) {
@@ -51,9 +54,9 @@ class PlanMail {
             case START_TRIAL ->
                 "The trial is free and ends on " + day(row.trialEndsAt)
                         + ". You pay only if you choose the plan again.";
-            case UPGRADE -> "This month's fee and included usage are prorated. The invoice comes in a separate mail.";
+            case UPGRADE -> PRORATED + " The invoice comes in a separate mail.";
             case UPGRADE_BILLED_LATER ->
-                "This month's fee and included usage are prorated. No invoice comes now:"
+                PRORATED + " No invoice comes now:"
                         + " the amount is below the minimum charge and goes on the next monthly invoice.";
             case DOWNGRADE ->
                 "The present plan holds until " + day(quote.effectiveAt())

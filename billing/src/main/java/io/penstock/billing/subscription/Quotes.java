@@ -13,12 +13,14 @@ import io.penstock.billing.invoice.Issuer;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.rating.Charge;
 import io.penstock.billing.rating.Fees;
+import io.penstock.billing.rating.Interval;
 import io.penstock.billing.rating.RatedUsage;
 import io.penstock.billing.rating.Timeline;
 import io.penstock.billing.subscription.Quote.Action;
 import io.penstock.billing.tax.Tax;
 import io.penstock.billing.tax.TaxRates;
 import io.penstock.billing.usage.Usage;
+import io.penstock.billing.usage.UsageTotals;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
@@ -26,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -41,6 +44,7 @@ class Quotes {
     private final Invoices invoices;
     private final TaxRates taxRates;
     private final FirstPurchase firstPurchase;
+    private final UsageTotals usage;
 
     record Allowance(String meter, String included) {}
 
@@ -51,7 +55,8 @@ class Quotes {
             Issuer issuer,
             Invoices invoices,
             TaxRates taxRates,
-            FirstPurchase firstPurchase) {
+            FirstPurchase firstPurchase,
+            UsageTotals usage) {
         this.catalog = catalog;
         this.subscriptions = subscriptions;
         this.schedule = schedule;
@@ -59,6 +64,7 @@ class Quotes {
         this.invoices = invoices;
         this.taxRates = taxRates;
         this.firstPurchase = firstPurchase;
+        this.usage = usage;
     }
 
     Quote quote(Customer customer, SubscriptionRow row, String planKey, Instant now) {
@@ -114,7 +120,7 @@ class Quotes {
                 : new Quote(Action.UPGRADE_BILLED_LATER, target, now, plain(customer, charges), excess, refusals);
     }
 
-    /** What an upgrade includes for the rest of the month. Connections and caps are not prorated, and are left out. */
+    /** What is left of the month's allowances after an upgrade. Connections and caps stay whole, and are left out. */
     List<Allowance> allowances(Customer customer, Quote quote) {
         if (quote.action() != Quote.Action.UPGRADE && quote.action() != Quote.Action.UPGRADE_BILLED_LATER) {
             return List.of();
@@ -122,7 +128,16 @@ class Quotes {
         Timeline timeline =
                 subscriptions.timeline(customer.orgId).changedTo(quote.target(), false, quote.effectiveAt());
         BillingPeriod month = BillingPeriod.of(quote.effectiveAt());
-        return RatedUsage.of(timeline, timeline.present(), month, customer.currency, _ -> Usage.NONE).stream()
+        // The running hour is not divided yet, and all of its usage is from before the upgrade.
+        Function<Interval, Usage> soFar = window -> window.from().isBefore(quote.effectiveAt())
+                ? usage.between(
+                        customer.orgId,
+                        window.from(),
+                        window.to().equals(quote.effectiveAt()) ? month.end() : window.to(),
+                        UsageTotals.EVERYTHING)
+                : Usage.NONE;
+        return RatedUsage.of(timeline, month, customer.currency, soFar).stream()
+                .filter(use -> use.phase().equals(timeline.present()))
                 .filter(use -> use.item().meter() != PricedMeter.CONNECTIONS
                         && use.terms().priced())
                 .map(use -> new Allowance(use.item().meter().key(), PlanView.decimal(use.included())))

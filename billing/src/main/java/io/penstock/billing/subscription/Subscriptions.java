@@ -11,6 +11,7 @@ import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.rating.Accrual;
 import io.penstock.billing.rating.Phase;
 import io.penstock.billing.rating.Timeline;
+import io.penstock.billing.usage.Divisions;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
@@ -31,6 +32,7 @@ public class Subscriptions {
     private final Catalog catalog;
     private final SoldVersions sold;
     private final BillingClock clock;
+    private final Divisions divisions;
     private final Event<SubscriptionChanged> changes;
 
     Subscriptions(
@@ -39,12 +41,14 @@ public class Subscriptions {
             Catalog catalog,
             SoldVersions sold,
             BillingClock clock,
+            Divisions divisions,
             Event<SubscriptionChanged> changes) {
         this.entities = entities;
         this.sql = sql;
         this.catalog = catalog;
         this.sold = sold;
         this.clock = clock;
+        this.divisions = divisions;
         this.changes = changes;
     }
 
@@ -120,11 +124,24 @@ public class Subscriptions {
     /** Puts the organisation on a plan from {@code at} on, and drops whatever was scheduled for the previous one. */
     void start(Customer customer, SubscriptionRow row, PlanVersion plan, Instant at, Instant trialEndsAt) {
         promise(customer, plan);
-        sql.update("""
+        Instant start = sql.first(
+                        """
                 insert into subscription_phase (org_id, number, plan_key, plan_version, trial, starts_at)
                 select ?, coalesce(max(number), 0) + 1, ?, ?, ?, greatest(?, max(starts_at))
-                from subscription_phase where org_id = ?
-                """, row.orgId, plan.key(), plan.version(), trialEndsAt != null, at, row.orgId);
+                from subscription_phase where org_id = ? returning starts_at
+                """,
+                        phase -> Sql.instant(phase, "starts_at"),
+                        row.orgId,
+                        plan.key(),
+                        plan.version(),
+                        trialEndsAt != null,
+                        at,
+                        row.orgId)
+                .orElseThrow();
+        divisions.add(row.orgId, start);
+        if (trialEndsAt != null) {
+            divisions.add(row.orgId, trialEndsAt);
+        }
         row.revision++;
         row.planKey = plan.key();
         row.planVersion = plan.version();

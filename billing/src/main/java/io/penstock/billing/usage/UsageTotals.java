@@ -3,22 +3,26 @@ package io.penstock.billing.usage;
 import static java.time.temporal.ChronoUnit.HOURS;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.money.BillingPeriod;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads an organisation's usage, in the caller's transaction. Ranges include their start and exclude their end. An
- * hour that a range covers in part is divided by time, so adjacent ranges add up exactly.
+ * hour that a range covers in part is divided at its {@link Divisions}, and elsewhere by time, so adjacent ranges add
+ * up exactly.
  */
 @ApplicationScoped
 public class UsageTotals {
@@ -61,7 +65,8 @@ public class UsageTotals {
     }
 
     /**
-     * The sums, and the 95th percentile of the hourly connections over all hours of the range.
+     * The sums, and the 95th percentile of the hourly connections over the month in which the range starts. Hours
+     * outside the range count as idle.
      *
      * @param cutOff a result of {@link #cutOff}, or {@link #EVERYTHING}
      */
@@ -92,24 +97,32 @@ public class UsageTotals {
     }
 
     private Usage partOfHour(String orgId, Instant hour, Instant from, Instant to, Instant cutOff) {
-        return sql
-                .list(
-                        "select max(connections_max) connections_max, " + UsageColumns.SUMS + ROWS
-                                + "group by account_id",
-                        UsageColumns::read,
+        return partOfHour(orgId, hour, "account_id", from, to, cutOff).values().stream()
+                .reduce(Usage.NONE, Usage::plus);
+    }
+
+    private Map<String, Usage> partOfHour(
+            String orgId, Instant hour, String keyColumn, Instant from, Instant to, Instant cutOff) {
+        // The parts are read first, so that a concurrent report cannot make them exceed the hour.
+        DividedHour divided = DividedHour.read(sql, orgId, hour, keyColumn, cutOff);
+        Map<String, Usage> parts = new TreeMap<>();
+        sql.list(
+                        "select " + keyColumn + ", max(connections_max) connections_max, " + UsageColumns.SUMS + ROWS
+                                + "group by 1",
+                        row -> Map.entry(row.getString(1), UsageColumns.read(row)),
                         orgId,
                         hour,
                         hour.plus(HOUR),
                         cutOff)
-                .stream()
-                .map(usage -> within(usage, hour, from, to))
-                .reduce(Usage.NONE, Usage::plus);
+                .forEach(
+                        whole -> parts.put(whole.getKey(), divided.within(whole.getKey(), whole.getValue(), from, to)));
+        return parts;
     }
 
     /** By nearest rank. An hour's value is the sum of the accounts' maxima, and zero without usage. */
     private long percentile(String orgId, Instant from, Instant to, Instant cutOff) {
         Instant first = from.truncatedTo(HOURS);
-        long hours = HOURS.between(first, ceiling(to));
+        long hours = BillingPeriod.of(from).seconds() / HOUR.toSeconds();
         long above = hours - Math.ceilDiv(hours * PERCENTILE, 100);
         return sql.first(
                         "select sum(peak) from (select hour, max(connections_max) peak" + ROWS
@@ -150,6 +163,11 @@ public class UsageTotals {
             afterHour = Instant.ofEpochSecond(Long.parseLong(parts.group(1)));
             afterAccount = parts.group(2);
         }
+        Map<Instant, DividedHour> edges = new HashMap<>();
+        Stream.of(from, to)
+                .filter(edge -> !edge.equals(ceiling(edge)))
+                .forEach(edge -> edges.computeIfAbsent(
+                        edge.truncatedTo(HOURS), hour -> DividedHour.read(sql, orgId, hour, "account_id", cutOff)));
         return sql.list(
                 """
                 select h.*, (select name from account a where a.account_id = h.account_id collate "default") as name
@@ -160,13 +178,10 @@ public class UsageTotals {
                 """.formatted(UsageColumns.SUMS, ROWS, meter.key()),
                 row -> {
                     Instant hour = Sql.instant(row, "hour");
-                    Usage usage = within(UsageColumns.read(row), hour, from, to);
-                    return new UsageHour(
-                            hour,
-                            row.getString("account_id"),
-                            row.getString("name"),
-                            usage.of(meter),
-                            usage.estimated());
+                    String accountId = row.getString("account_id");
+                    Usage whole = UsageColumns.read(row);
+                    Usage usage = edges.containsKey(hour) ? edges.get(hour).within(accountId, whole, from, to) : whole;
+                    return new UsageHour(hour, accountId, row.getString("name"), usage.of(meter), usage.estimated());
                 },
                 orgId,
                 from.truncatedTo(HOURS),
@@ -177,7 +192,7 @@ public class UsageTotals {
                 limit);
     }
 
-    /** Usage by project id in the hours that start in the range. Connections are summed over the hours here. */
+    /** Usage by project id from {@code from} to a full hour. Connections are summed over the whole hours here. */
     public Map<String, Usage> byProject(String orgId, Instant from, Instant to) {
         Map<String, Usage> projects = new TreeMap<>();
         sql.list(
@@ -185,10 +200,14 @@ public class UsageTotals {
                                 + "group by project_id",
                         row -> Map.entry(row.getString("project_id"), UsageColumns.read(row)),
                         orgId,
-                        from,
+                        ceiling(from),
                         to,
                         EVERYTHING)
                 .forEach(project -> projects.put(project.getKey(), project.getValue()));
+        if (from.isBefore(ceiling(from))) {
+            partOfHour(orgId, from.truncatedTo(HOURS), "project_id", from, to, EVERYTHING)
+                    .forEach((id, part) -> projects.merge(id, part.withConnections(0), Usage::plus));
+        }
         return projects;
     }
 
@@ -224,14 +243,6 @@ public class UsageTotals {
                                 Sql.instant(row, "updated_at")),
                         orgId)
                 .orElse(new Mark(0, BigInteger.ZERO, null));
-    }
-
-    private static Usage within(Usage usage, Instant hour, Instant from, Instant to) {
-        long length = HOUR.toMillis();
-        return usage.share(
-                Math.clamp(Duration.between(hour, from).toMillis(), 0, length),
-                Math.clamp(Duration.between(hour, to).toMillis(), 0, length),
-                length);
     }
 
     private static Instant ceiling(Instant time) {

@@ -66,7 +66,10 @@ abstract class IntakeTestBase extends BillingTest {
     }
 
     Usage hour(int hourOfMonth) {
-        return usage(org, month.start().plus(hourOfMonth, HOURS), month.start().plus(hourOfMonth + 1L, HOURS));
+        Instant hour = month.start().plus(hourOfMonth, HOURS);
+        return transactions
+                .tenant(org.id(), () -> totals.byHour(org.id(), hour, hour.plus(1, HOURS)))
+                .getOrDefault(hour, Usage.NONE);
     }
 
     long egress() {

@@ -11,9 +11,7 @@ import io.penstock.billing.catalog.PricedMeter;
 import io.penstock.billing.invoice.Draft;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.tax.Tax;
-import io.penstock.billing.usage.Usage;
 import java.math.BigDecimal;
-import java.math.BigInteger;
 import java.time.Instant;
 import java.time.YearMonth;
 import java.util.ArrayList;
@@ -111,7 +109,8 @@ class RatingPropertiesTest {
 
             assertThat(Fees.due(timeline, sample.month(), sample.currency(), billed))
                     .isEmpty();
-            assertThat(usage.correction(billed)).isEmpty();
+            assertThat(LateUsage.corrections(List.of(usage), List.of(usage), billed))
+                    .isEmpty();
         });
     }
 
@@ -122,13 +121,15 @@ class RatingPropertiesTest {
             List<Charge> lines = new ArrayList<>();
             RatedUsage usage = null;
             for (int round = 0; round < 4; round++) {
+                RatedUsage known = usage;
                 usage = rate(
                         sample.timeline(),
                         sample.month(),
                         sample.currency(),
                         sample.random().nextLong(MAX_BYTES));
-                List<Charge> added = (round == 0 ? usage.charge() : usage.correction(billed))
-                        .stream().toList();
+                List<Charge> added = known == null
+                        ? usage.charge().stream().toList()
+                        : LateUsage.corrections(List.of(known), List.of(usage), billed);
                 bill(billed, added);
                 lines.addAll(added);
             }
@@ -145,36 +146,6 @@ class RatingPropertiesTest {
                     .sum();
 
             assertThat(sum - sample.plan().price(sample.currency())).isBetween(-1L, 1L);
-        });
-    }
-
-    /** Uneven use can exceed one part's allowance, and each part starts its own packages, so neither is covered. */
-    @Test
-    void splittingAMonthOfEvenUseChangesItsPriceByAtMostOneMinorUnit() {
-        forAll(sample -> {
-            if (sample.pricing() == Pricing.PACKAGE) {
-                return;
-            }
-            long perSecond = sample.random().nextLong(2_000_000);
-            Timeline split = sample.timeline().changedTo(sample.plan(), false, sample.instant());
-            long parts = split.phases().stream()
-                    .flatMap(phase -> RatedUsage.of(
-                            split,
-                            phase,
-                            sample.month(),
-                            sample.currency(),
-                            window -> Usage.only("egress_bytes", BigInteger.valueOf(perSecond * window.seconds())))
-                            .stream())
-                    .mapToLong(RatedUsage::amount)
-                    .sum();
-            long whole = rate(
-                            sample.timeline(),
-                            sample.month(),
-                            sample.currency(),
-                            perSecond * sample.month().seconds())
-                    .amount();
-
-            assertThat(parts - whole).isBetween(-1L, 1L);
         });
     }
 }

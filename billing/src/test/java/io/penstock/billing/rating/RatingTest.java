@@ -192,7 +192,7 @@ class RatingTest {
                         new Timeline.Change(after.from(), Accrual.FULL)));
         List<Interval> whole = List.of(Interval.of(APRIL));
 
-        assertThat(RatedUsage.of(timeline, timeline.present(), APRIL, "USD", _ -> Usage.NONE.withConnections(600)))
+        assertThat(RatedUsage.of(timeline, APRIL, "USD", _ -> Usage.NONE.withConnections(600)))
                 .extracting(use -> use.item().meter(), RatedUsage::windows, RatedUsage::amount)
                 .contains(
                         tuple(PricedMeter.INGRESS, List.of(before, after), 0L),
@@ -259,7 +259,7 @@ class RatingTest {
         RatedUsage rated = rate(since(APRIL.start(), fee(0)), APRIL, "USD", 4 * GB);
 
         assertThat(Stream.of(new Billed(0, 399, 0), new Billed(0, 1000, 1000), new Billed(0, 1000, 250)))
-                .map(billed -> rated.correction(Map.of(rated.item(), billed)).orElseThrow())
+                .map(billed -> rated.correction(billed, 400 - billed.rated()).orElseThrow())
                 .extracting(
                         Charge::kind, Charge::amount, charge -> charge.basis().rated(), Charge::description)
                 .containsExactly(
@@ -278,9 +278,7 @@ class RatingTest {
                                 -250L,
                                 -600L,
                                 "Egress on Test, April 2027: corrected from 10.00 USD to 4.00 USD"));
-        assertThat(rated.correction(Map.of(rated.item(), new Billed(0, 400, 0))))
-                .isEmpty();
-        assertThat(rated.correction(Map.of(rated.item(), new Billed(0, 1000, -1))))
-                .isEmpty();
+        assertThat(rated.correction(new Billed(0, 400, 0), 0)).isEmpty();
+        assertThat(rated.correction(new Billed(0, 1000, -1), -600)).isEmpty();
     }
 }

@@ -45,8 +45,8 @@ final class TestingPlans {
         PricedMeter meter =
                 timeline.present().plan().meters().keySet().iterator().next();
         Usage usage = Usage.only(meter.key(), BigInteger.valueOf(raw));
-        return RatedUsage.of(timeline, timeline.present(), month, currency, window -> usage).stream()
-                .filter(rated -> rated.item().meter() == meter)
+        return RatedUsage.of(timeline, month, currency, window -> usage).stream()
+                .filter(rated -> rated.item().meter() == meter && rated.phase().equals(timeline.present()))
                 .findFirst()
                 .orElseThrow();
     }

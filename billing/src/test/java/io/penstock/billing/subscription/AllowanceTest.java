@@ -33,7 +33,7 @@ class AllowanceTest extends InvoicingTest {
         Instant middle = month.start().plusSeconds(month.seconds() / 2);
         clock.moveTo(middle);
         changes.choose(org.id(), "developer", null, middle);
-        assertThat(egressOf(org)).isEqualTo("0 of 50, on the plan 0 of 50, costs 0");
+        assertThat(egressOf(org)).isEqualTo("0 of 75, on the plan 0 of 75, costs 0");
 
         addEgress(org, month.start(), "40");
         addEgress(org, middle, "50");

@@ -77,7 +77,7 @@ class SubscriptionTest extends InvoicingTest {
     }
 
     @Test
-    void upgradeCreditsUnusedTimeAndRatesEachPartOnItsPlan() {
+    void upgradeCreditsUnusedTimeAndPricesTheExcessOnThePlanOfItsTime() {
         Org org = customer("developer", "US");
         pay(org, close(month, org), 5800);
         BillingPeriod next = month.next();
@@ -87,7 +87,7 @@ class SubscriptionTest extends InvoicingTest {
         chooseAt(org, "pro", middle(next));
 
         assertThat(lines(invoicesOf(org).getLast())).containsExactly("PRORATION -1450", "PRORATION 9950");
-        assertThat(lines(close(next, org))).containsExactly("USAGE 90", "USAGE 800", "FLAT 19900");
+        assertThat(lines(close(next, org))).containsExactly("USAGE 0", "USAGE 880", "FLAT 19900");
     }
 
     @Test

@@ -66,7 +66,7 @@ class UsageTotalsTest extends BillingTest {
     }
 
     @Test
-    void percentileLeavesOutTheTopTwentiethOfTheHours() {
+    void percentileLeavesOutTheTopTwentiethOfTheMonthsHours() {
         Org org = newOrg();
         Instant start = startMonth().start();
         Map<UsageWriter.Bucket, Usage> hours = new HashMap<>();
@@ -84,9 +84,10 @@ class UsageTotalsTest extends BillingTest {
             return null;
         });
 
+        long free = BillingPeriod.of(start).seconds() / 3600 / 20;
         assertThat(usage(org, start, start.plus(100, HOURS), EVERYTHING).connections())
-                .isEqualTo(1095);
-        assertThat(usage(org, start, start.plus(2000, HOURS), EVERYTHING).connections())
+                .isEqualTo(1100 - free);
+        assertThat(usage(org, start, start.plus(free, HOURS), EVERYTHING).connections())
                 .isZero();
     }
 
