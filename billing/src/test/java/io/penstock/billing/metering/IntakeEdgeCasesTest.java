@@ -8,10 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.customer.DirectoryEntry;
 import io.penstock.billing.store.Ids;
+import io.penstock.billing.usage.Divisions;
 import io.penstock.billing.usage.Meter;
 import io.penstock.billing.usage.Usage;
 import io.penstock.support.sql.Sql;
 import io.quarkus.test.junit.QuarkusTest;
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +28,26 @@ import org.junit.jupiter.api.Test;
 
 @QuarkusTest
 class IntakeEdgeCasesTest extends IntakeTestBase {
+    @Inject
+    Divisions divisions;
+
+    @Test
+    void reportsStayOnTheirSideOfAChangeHoweverLateTheyComeAndWhenTheNodesClockGoesBack() {
+        Instant hour = month.start().plus(10, HOURS);
+        Instant change = hour.plusSeconds(600);
+        ingest(report(0, 10, 1000));
+        transactions.tenant(org.id(), () -> {
+            divisions.add(org.id(), change);
+            return null;
+        });
+
+        ingest(report(580, 592, 1200), report(592, 602, 1250), report(602, 612, 1257), report(500, 510, 1260));
+
+        assertThat(usage(org, hour, change).of(Meter.EGRESS_BYTES)).isEqualTo(1000 + 200 + 40);
+        assertThat(usage(org, change, month.end()).of(Meter.EGRESS_BYTES)).isEqualTo(10 + 7 + 3);
+        assertThat(hour(10).of(Meter.EGRESS_BYTES)).isEqualTo(1260);
+    }
+
     @Test
     void case01SameReportRepeatedOrAtOnceCountsOnce() throws Exception {
         byte[] first = report(0, 5, 100);
