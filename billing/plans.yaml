@@ -18,7 +18,7 @@ bank_transfer_instructions: |
 
 payment_terms_days: 14
 
-# What an organisation that has never paid needs for a paid plan. invoice (the default): nothing, it pays afterwards.
+# What an organisation that has never paid needs for a paid plan. invoice (the default): nothing, but its traffic is capped until it pays.
 # payment: a card, or a month's fee in advance. approval: staff assign the plan.
 # first_paid_plan: payment
 
@@ -50,6 +50,7 @@ plans:
     description: For trying Penstock and for small projects.
     versions:
       - version: 1
+        move_to: 4
         limits:
           accounts: 3
           projects: 3
@@ -71,6 +72,7 @@ plans:
           egress_bytes: { included: 50 GB, capped: true }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
       - version: 2
+        move_to: 4
         limits:
           accounts: 3
           projects: 3
@@ -96,6 +98,7 @@ plans:
           egress_bytes: { included: 50 GB, capped: true }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
       - version: 3
+        move_to: 4
         limits:
           accounts: 3
           projects: 3
@@ -159,6 +162,7 @@ plans:
     description: For a team's first services in production.
     versions:
       - version: 1
+        move_to: 5
         price: { USD: 29, EUR: 27, GBP: 23, JPY: 4400 }
         limits:
           accounts: 10
@@ -193,6 +197,7 @@ plans:
             unit_price: { USD: 5, EUR: 4.70, GBP: 4, JPY: 750 }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
       - version: 2
+        move_to: 5
         price: { USD: 29, EUR: 27, GBP: 23, JPY: 4400 }
         limits:
           accounts: 10
@@ -231,6 +236,7 @@ plans:
             unit_price: { USD: 5, EUR: 4.70, GBP: 4, JPY: 750 }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
       - version: 3
+        move_to: 5
         price: { USD: 29, EUR: 27, GBP: 23, JPY: 4400 }
         limits:
           accounts: 10
@@ -274,6 +280,7 @@ plans:
             unit_price: { USD: 5, EUR: 4.70, GBP: 4, JPY: 750 }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
       - version: 4
+        move_to: 5
         price: { USD: 29, EUR: 27, GBP: 23, JPY: 4400 }
         limits:
           accounts: 10
@@ -336,12 +343,76 @@ plans:
             pricing: per_unit
             unit_price: { USD: 0.02, EUR: 0.019, GBP: 0.016, JPY: 3 }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
+      - version: 5
+        price: { USD: 29, EUR: 27, GBP: 23, JPY: 4400 }
+        limits:
+          accounts: 10
+          projects: 10
+          members: 15
+          connections: 1000
+          storage_bytes: 100 GiB
+          archive_bytes: 1 TiB
+          memory_bytes: 2 GiB
+          streams: 1000
+          consumers: 10000
+          subscriptions: 50000
+          payload_bytes: 1 MiB
+          imports: 100
+          exports: 100
+          leaf_nodes: 10
+          max_ack_pending: 50000
+          connectors: 5
+          schema_versions: 1000
+          messages_per_second: 200000
+          bytes_per_second: 200 MiB
+          api_calls_per_second: 2500
+          connects_per_second: 500
+        meters:
+          egress_bytes:
+            included: 100 GB
+            pricing: per_unit
+            unit_price: { USD: 0.12, EUR: 0.112, GBP: 0.096, JPY: 18.5 }
+          storage_byte_seconds:
+            included: 20 GB-month
+            pricing: per_unit
+            unit_price: { USD: 0.20, EUR: 0.19, GBP: 0.16, JPY: 30 }
+          archive_byte_seconds:
+            included: 50 GB-month
+            pricing: per_unit
+            unit_price: { USD: 0.04, EUR: 0.038, GBP: 0.032, JPY: 6 }
+          connections_max:
+            included: 500
+            pricing: package
+            package_size: 100
+            unit_price: { USD: 5, EUR: 4.70, GBP: 4, JPY: 750 }
+          ingress_bytes:
+            included: 100 GB
+            pricing: per_unit
+            unit_price: { USD: 0.02, EUR: 0.019, GBP: 0.016, JPY: 3.1 }
+          write_bytes:
+            included: 100 GB
+            pricing: per_unit
+            unit_price: { USD: 0.06, EUR: 0.056, GBP: 0.048, JPY: 9.2 }
+          protocol_bytes:
+            included: 25 GB
+            pricing: per_unit
+            unit_price: { USD: 0.11, EUR: 0.103, GBP: 0.088, JPY: 17 }
+          rest_bytes:
+            included: 10 GB
+            pricing: per_unit
+            unit_price: { USD: 0.11, EUR: 0.103, GBP: 0.088, JPY: 17 }
+          cross_region_bytes:
+            included: 25 GB
+            pricing: per_unit
+            unit_price: { USD: 0.02, EUR: 0.019, GBP: 0.016, JPY: 3.1 }
+        dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
 
   pro:
     name: Pro
     description: For many services and heavy traffic.
     versions:
       - version: 1
+        move_to: 5
         price: { USD: 199, EUR: 185, GBP: 159, JPY: 30000 }
         limits:
           accounts: 50
@@ -378,6 +449,7 @@ plans:
             unit_price: { USD: 4, EUR: 3.75, GBP: 3.20, JPY: 600 }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
       - version: 2
+        move_to: 5
         price: { USD: 199, EUR: 185, GBP: 159, JPY: 30000 }
         limits:
           accounts: 50
@@ -418,6 +490,7 @@ plans:
             unit_price: { USD: 4, EUR: 3.75, GBP: 3.20, JPY: 600 }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
       - version: 3
+        move_to: 5
         price: { USD: 199, EUR: 185, GBP: 159, JPY: 30000 }
         limits:
           accounts: 50
@@ -463,6 +536,7 @@ plans:
             unit_price: { USD: 4, EUR: 3.75, GBP: 3.20, JPY: 600 }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
       - version: 4
+        move_to: 5
         price: { USD: 199, EUR: 185, GBP: 159, JPY: 30000 }
         limits:
           accounts: 50
@@ -526,6 +600,71 @@ plans:
             included: 250 GB
             pricing: per_unit
             unit_price: { USD: 0.02, EUR: 0.019, GBP: 0.016, JPY: 3 }
+        dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
+      - version: 5
+        price: { USD: 199, EUR: 185, GBP: 159, JPY: 30000 }
+        limits:
+          accounts: 50
+          projects: 50
+          members: 100
+          connections: 10000
+          storage_bytes: 1 TiB
+          archive_bytes: 10 TiB
+          memory_bytes: 16 GiB
+          streams: 5000
+          consumers: 50000
+          subscriptions: 250000
+          payload_bytes: 8 MiB
+          imports: 500
+          exports: 500
+          leaf_nodes: 50
+          max_ack_pending: 200000
+          connectors: 25
+          schema_versions: 10000
+          messages_per_second: 500000
+          bytes_per_second: 500 MiB
+          api_calls_per_second: 5000
+          connects_per_second: 2000
+        meters:
+          egress_bytes:
+            included: 1 TB
+            pricing: graduated
+            tiers:
+              - { up_to: 10 TB, unit_price: { USD: 0.115, EUR: 0.107, GBP: 0.092, JPY: 17.5 } }
+              - { unit_price: { USD: 0.11, EUR: 0.103, GBP: 0.088, JPY: 17 } }
+          storage_byte_seconds:
+            included: 200 GB-month
+            pricing: per_unit
+            unit_price: { USD: 0.15, EUR: 0.14, GBP: 0.12, JPY: 23 }
+          archive_byte_seconds:
+            included: 500 GB-month
+            pricing: per_unit
+            unit_price: { USD: 0.03, EUR: 0.028, GBP: 0.024, JPY: 4.5 }
+          connections_max:
+            included: 2500
+            pricing: package
+            package_size: 100
+            unit_price: { USD: 4, EUR: 3.75, GBP: 3.20, JPY: 600 }
+          ingress_bytes:
+            included: 500 GB
+            pricing: per_unit
+            unit_price: { USD: 0.02, EUR: 0.019, GBP: 0.016, JPY: 3.1 }
+          write_bytes:
+            included: 500 GB
+            pricing: per_unit
+            unit_price: { USD: 0.06, EUR: 0.056, GBP: 0.048, JPY: 9.2 }
+          protocol_bytes:
+            included: 100 GB
+            pricing: per_unit
+            unit_price: { USD: 0.11, EUR: 0.103, GBP: 0.088, JPY: 17 }
+          rest_bytes:
+            included: 50 GB
+            pricing: per_unit
+            unit_price: { USD: 0.11, EUR: 0.103, GBP: 0.088, JPY: 17 }
+          cross_region_bytes:
+            included: 250 GB
+            pricing: per_unit
+            unit_price: { USD: 0.02, EUR: 0.019, GBP: 0.016, JPY: 3.1 }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
 
   # Organisations that existed before billing are on this plan, so it must stay.

@@ -70,6 +70,18 @@ const PAGES: readonly Shot[] = [
     act: (page) => page.getByText('Table of freight-staging').click(),
   },
   { name: 'plan', path: `${B}/plan` },
+  {
+    name: 'plan-first-payment',
+    path: `${B}/plan`,
+    before: (api) => {
+      const caps = ['egress_bytes', 'ingress_bytes', 'write_bytes'].map((meter) => ({
+        meter,
+        used: '81.5',
+        cap: '100',
+      }));
+      api.amend('GET', /usage\/summary/, { balance_due: 0, first_payment: { missing: 1450, caps } });
+    },
+  },
   { name: 'plan-upgrade', path: `${B}/plan`, act: previewOf('Change to Pro') },
   { name: 'plan-cancel', before: downgrades, path: `${B}/plan`, act: previewOf('Cancel subscription') },
   { name: 'budgets', path: `${B}/budgets`, before: overBudget },

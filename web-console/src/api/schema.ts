@@ -4233,6 +4233,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/orgs/{org}/subscription/actions/invoice-first-payment": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Get an invoice for the first payment
+         * @description Answers with the largest open invoice. If the open invoices ask for less than `first_payment.missing` of the usage summary, next month's fee is invoiced first, and a card on file is charged. Repeating the call issues no further invoice. 409 if the plan waits for no first payment.
+         */
+        post: operations["invoiceFirstPayment"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/orgs/{org}/subscription/preview": {
         parameters: {
             query?: never;
@@ -8583,6 +8603,22 @@ export interface components {
             /** @description Of an edge site or a credential's issuance. With the type `account`, of a connector. */
             id: string | null;
         };
+        /** @description Until its first payment, an organisation on a paid plan has these caps and the byte rates of the default plan. */
+        FirstPayment: {
+            /**
+             * Format: int64
+             * @description What the payment still lacks, in the minor unit of the currency.
+             */
+            missing: number;
+            caps: components["schemas"]["FirstPaymentCap"][];
+        };
+        FirstPaymentCap: {
+            meter: components["schemas"]["Meter"];
+            /** @description GB on paid plans, in all months. */
+            used: string;
+            /** @description In GB. */
+            cap: string;
+        };
         FixChange: {
             field: string;
             from: string;
@@ -12335,7 +12371,7 @@ export interface components {
              */
             restriction: "none" | "block_growth" | "stop_publish" | "stop_all";
             /** @enum {string|null} */
-            reason: "payment_overdue" | "budget_exceeded" | "allowance_used" | "abuse" | "legal" | "other" | null;
+            reason: "payment_overdue" | "budget_exceeded" | "allowance_used" | "first_payment_due" | "abuse" | "legal" | "other" | null;
             /** @description A sentence for the user. */
             message: string | null;
             /** Format: date-time */
@@ -13477,6 +13513,7 @@ export interface components {
             lines: components["schemas"]["UsageSummaryLine"][];
             meters: components["schemas"]["UsageSummaryMeter"][];
             projects: components["schemas"]["UsageSummaryProject"][];
+            first_payment?: components["schemas"]["FirstPayment"] | null;
         };
         UsageSummaryLine: {
             description: string;
@@ -23969,6 +24006,33 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["Subscription"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    invoiceFirstPayment: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Invoice"];
                 };
             };
             default: components["responses"]["Problem"];

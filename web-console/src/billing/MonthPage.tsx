@@ -8,6 +8,7 @@ import { LevelRow } from '../ui/LevelRow';
 import { LevelTube } from '../ui/LevelTube';
 import { Section } from '../ui/Page';
 import { BudgetBar } from './BudgetBar';
+import { FirstPaymentNote } from './FirstPaymentNote';
 import { MonthFigures } from './MonthFigures';
 import { BillingHead, BillingRead, Figure, SumRow } from './parts';
 import { useOrg } from './use-org';
@@ -152,6 +153,7 @@ export function MonthPage() {
       <BillingRead query={query} what="this month's costs" columns={['Charge', 'Amount']}>
         {(summary) => (
           <>
+            <FirstPaymentNote />
             <Figures org={org} summary={summary} />
             <div className="columns">
               <div>

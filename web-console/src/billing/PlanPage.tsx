@@ -9,6 +9,7 @@ import { ErrorLine } from '../ui/ErrorPanel';
 import { Section } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';
 import { CopyTerraform } from '../ui/Terraform';
+import { FirstPaymentNote } from './FirstPaymentNote';
 import { BillingHead, BillingRead } from './parts';
 import { PlanTable } from './PlanTable';
 import { PlanDialog } from './PlanDialog';
@@ -151,6 +152,7 @@ export function PlanPage() {
             <Closed subscription={subscription} />
           ) : (
             <>
+              <FirstPaymentNote />
               <Scheduled subscription={subscription} />
               <Comparison subscription={subscription} />
             </>

@@ -30,6 +30,14 @@ it("shows the present plan's allowance and the use that counts against it", asyn
   await screen.findByText('2 of 11.75 GB included (prorated), 42 GB counting earlier plans');
 });
 
+it.each(['', '/plan'])('shows the caps before a first payment on billing%s, and opens the invoice', async (page) => {
+  const caps = [{ meter: 'egress_bytes', used: '81.5', cap: '100' }];
+  const { user } = renderWith(B + page, /usage\/summary/, { first_payment: { missing: 2900, caps } });
+  await screen.findByText('Egress: 81.5 of 100 GB');
+  await user.click(screen.getByText('Pay now'));
+  await screen.findByText('How to pay');
+});
+
 it("offers the bank's page for an upgrade that needs authentication", async () => {
   const { user, api } = renderApp(`${B}/plan`, freightState());
   const more = { params: { authentication_url: 'https://bank.example' } };

@@ -135,6 +135,8 @@ export const billingRoutes = [
       const change = price < planOf(billing.plan).price ? { scheduled } : { plan: key, scheduled: null };
       return subscription(Object.assign(billing, change));
     },
+    'POST /subscription/actions/invoice-first-payment': ({ state }) =>
+      found(state.billing.invoices.find((row) => row.amount_due > 0)),
     'GET /usage': usage,
     'GET /usage/summary': ({ state: { billing } }) => ({
       now: BILLING_NOW,

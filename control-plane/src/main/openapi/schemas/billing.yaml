@@ -253,6 +253,23 @@ UsageSummary:
     lines: {type: array, items: {$ref: '#/components/schemas/UsageSummaryLine'}}
     meters: {type: array, items: {$ref: '#/components/schemas/UsageSummaryMeter'}}
     projects: {type: array, items: {$ref: '#/components/schemas/UsageSummaryProject'}}
+    first_payment: {oneOf: [{$ref: '#/components/schemas/FirstPayment'}, {type: 'null'}]}
+
+FirstPayment:
+  type: object
+  description: Until its first payment, an organisation on a paid plan has these caps and the byte rates of the default plan.
+  required: [missing, caps]
+  properties:
+    missing: {type: integer, description: 'What the payment still lacks, in the minor unit of the currency.', format: int64}
+    caps: {type: array, items: {$ref: '#/components/schemas/FirstPaymentCap'}}
+
+FirstPaymentCap:
+  type: object
+  required: [meter, used, cap]
+  properties:
+    meter: {$ref: '#/components/schemas/Meter'}
+    used: {type: string, description: 'GB on paid plans, in all months.', pattern: '^-?[0-9]+(\.[0-9]+)?$'}
+    cap: {type: string, description: In GB., pattern: '^-?[0-9]+(\.[0-9]+)?$'}
 
 UsageEstimate:
   type: object

@@ -53,8 +53,7 @@ class BudgetMail {
     /** Sent once a month for each meter, allowance and step. */
     void allowanceReached(String orgId, BillingPeriod period, Estimate.Cap cap, int percent) {
         String size = cap.allowance().stripTrailingZeros().toPlainString();
-        String label = cap.meter().label();
-        String name = cap.meter() == PricedMeter.REST ? label : label.toLowerCase(Locale.ROOT);
+        String name = name(cap.meter());
         // Egress keeps the key that earlier releases gave it.
         String meter =
                 cap.meter() == PricedMeter.EGRESS ? "" : ":" + cap.meter().key();
@@ -63,12 +62,35 @@ class BudgetMail {
                 "allowance:" + period + ":" + size + ":" + percent + meter,
                 "You have used " + percent + " % of this month's " + name,
                 "Your organisation has used " + percent + " % of the " + size + " GB of " + name
-                        + " that its plan includes for " + period + ". " + consequence(cap.meter(), percent)
+                        + " that its plan includes for " + period + ". "
+                        + consequence(cap.meter(), percent, " until the next month or until you upgrade.")
                         + "\n\nPlans: " + notices.link("/orgs/" + orgId + "/billing/plan") + "\n");
     }
 
-    private static String consequence(PricedMeter meter, int percent) {
-        String until = " until the next month or until you upgrade.";
+    /** Sent once a month for each meter, cap and step. */
+    void unpaidCapReached(String orgId, Spending spending, Estimate.Cap cap, int percent) {
+        String size = cap.allowance().stripTrailingZeros().toPlainString();
+        String name = name(cap.meter());
+        String missing = Money.format(
+                spending.awaited().orElseThrow().missing(), spending.estimate().currency());
+        notices.send(
+                orgId,
+                "unpaid:" + spending.period() + ":" + size + ":" + percent + ":"
+                        + cap.meter().key(),
+                "You have used " + percent + " % of the " + name + " allowed before your first payment",
+                "Your organisation has used " + percent + " % of the " + size + " GB of " + name
+                        + " that its plan allows before a first payment. "
+                        + consequence(cap.meter(), percent, " until you pay.")
+                        + "\n\nThe caps end as soon as " + missing + " has arrived. If your open invoices ask for less,"
+                        + " we may invoice next month's fee now, and charge a card on file."
+                        + "\n\nPay now: " + notices.link("/orgs/" + orgId + "/billing") + "\n");
+    }
+
+    private static String name(PricedMeter meter) {
+        return meter == PricedMeter.REST ? meter.label() : meter.label().toLowerCase(Locale.ROOT);
+    }
+
+    private static String consequence(PricedMeter meter, int percent, String until) {
         if (meter == PricedMeter.REST) {
             return (percent < 100 ? "When all of it is used, the" : "The")
                     + " console and the REST API read and write no payloads" + until + " Clients are not affected.";

@@ -19,8 +19,9 @@ public class BudgetRestrictions {
                 """
                 select project_id, action, 'budget_exceeded' from budget where org_id = ? and enforced
                 union
-                select null, case when allowance_exceeded then 'STOP_ALL' else 'STOP_PUBLISH' end, 'allowance_used'
-                from budget_watch where org_id = ? and allowance_used
+                select null, case when allowance_exceeded then 'STOP_ALL' when allowance_used then 'STOP_PUBLISH' else 'ALERT' end,
+                       case when until_first_payment then 'first_payment_due' else 'allowance_used' end
+                from budget_watch where org_id = ? and (allowance_used or until_first_payment)
                 order by 1, 2, 3
                 """,
                 row -> new BudgetRestriction(row.getString(1), Action.valueOf(row.getString(2)), row.getString(3)),

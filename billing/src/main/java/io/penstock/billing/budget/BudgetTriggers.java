@@ -3,6 +3,7 @@ package io.penstock.billing.budget;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.CustomerChanged;
 import io.penstock.billing.customer.Customers;
+import io.penstock.billing.ledger.MoneyMoved;
 import io.penstock.billing.subscription.SubscriptionChanged;
 import io.penstock.billing.subscription.Subscriptions;
 import io.penstock.support.problem.ProblemException;
@@ -10,7 +11,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.List;
 
-/** What a change of plan or currency means for budgets. Runs in that change's transaction. */
+/** What a change of plan or currency, or a payment, means for budgets. Runs in that change's transaction. */
 @ApplicationScoped
 class BudgetTriggers {
     private static final int DEFAULT_TIMES_FEE = 2;
@@ -43,11 +44,16 @@ class BudgetTriggers {
     /** A restriction is reviewed at once, so that an upgrade has ended it by the time its answer arrives. */
     void planChanged(@Observes SubscriptionChanged event) {
         Watch watch = store.watch(event.orgId());
-        watch.dueAt = clock.now();
         keepDefaultBudget(watch);
         if (!restrictions.of(event.orgId()).isEmpty() || watch.transfersStopped) {
-            evaluation.run(event.orgId());
+            evaluation.review(event.orgId());
         }
+        watch.dueAt = clock.now();
+    }
+
+    /** The next round ends the caps after a first payment, or brings them back. */
+    void moneyMoved(@Observes MoneyMoved event) {
+        store.watch(event.orgId()).dueAt = clock.now();
     }
 
     /** The default budget follows the plan's fee until the tenant changes or deletes it. */

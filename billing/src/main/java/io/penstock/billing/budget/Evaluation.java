@@ -2,6 +2,7 @@ package io.penstock.billing.budget;
 
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.metering.IntakeProgress;
+import io.penstock.billing.subscription.FirstPayment;
 import io.penstock.billing.subscription.Subscription;
 import io.penstock.billing.subscription.Subscriptions;
 import io.penstock.billing.usage.UsageTotals;
@@ -37,6 +38,7 @@ class Evaluation {
     private final BudgetRestrictions restrictions;
     private final Event<BudgetRestrictionChanged> changes;
     private final FeeWarnings feeWarnings;
+    private final FirstPayment firstPayment;
 
     Evaluation(
             BudgetStore store,
@@ -49,7 +51,8 @@ class Evaluation {
             Credits credits,
             BudgetRestrictions restrictions,
             Event<BudgetRestrictionChanged> changes,
-            FeeWarnings feeWarnings) {
+            FeeWarnings feeWarnings,
+            FirstPayment firstPayment) {
         this.store = store;
         this.spendings = spendings;
         this.subscriptions = subscriptions;
@@ -61,6 +64,7 @@ class Evaluation {
         this.restrictions = restrictions;
         this.changes = changes;
         this.feeWarnings = feeWarnings;
+        this.firstPayment = firstPayment;
     }
 
     Spending run(String orgId) {
@@ -69,6 +73,19 @@ class Evaluation {
 
     /** Applies a change to the budgets and evaluates them with the same figures. */
     Spending after(String orgId, Consumer<Spending> change) {
+        Spending spending = restrict(orgId, change);
+        if (Allowances.needFirstPayment(spending)) {
+            firstPayment.invoiceUnasked(orgId);
+        }
+        return spending;
+    }
+
+    /** For the middle of a change of plan, whose own invoice is still to come. It issues none. */
+    void review(String orgId) {
+        restrict(orgId, _ -> {});
+    }
+
+    private Spending restrict(String orgId, Consumer<Spending> change) {
         List<BudgetRestriction> before = restrictions.of(orgId);
         boolean transfersWereStopped = restrictions.stopTransfers(orgId);
         // Read first, so that usage which arrives during this evaluation causes another.

@@ -3,6 +3,7 @@ package io.penstock.billing.budget;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.money.Shares;
 import io.penstock.billing.subscription.Estimate;
+import io.penstock.billing.subscription.FirstPayment;
 import io.penstock.billing.usage.Meter;
 import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageTotals;
@@ -12,6 +13,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -24,14 +26,21 @@ final class Spending {
     private final UsageTotals totals;
     private final Function<Usage, Estimate> rating;
     private final Estimate estimate;
+    private final FirstPayment.Awaited awaited;
     private final Instant now;
     private Map<String, Usage> projects;
     private Forecast forecast;
 
-    Spending(String orgId, UsageTotals totals, Function<Usage, Estimate> rating, Instant now) {
+    Spending(
+            String orgId,
+            UsageTotals totals,
+            Function<Usage, Estimate> rating,
+            FirstPayment.Awaited awaited,
+            Instant now) {
         this.orgId = orgId;
         this.totals = totals;
         this.rating = rating;
+        this.awaited = awaited;
         this.estimate = rating.apply(Usage.NONE);
         // The month may have ended since the rating read the clock.
         this.now =
@@ -48,6 +57,16 @@ final class Spending {
 
     Estimate estimate() {
         return estimate;
+    }
+
+    /** Empty unless the plan waits for a first payment. */
+    Optional<FirstPayment.Awaited> awaited() {
+        return Optional.ofNullable(awaited);
+    }
+
+    /** The caps that end with the first payment. */
+    List<Estimate.Cap> unpaidCaps() {
+        return awaited == null ? List.of() : awaited.caps();
     }
 
     Estimate estimateWith(Usage more) {

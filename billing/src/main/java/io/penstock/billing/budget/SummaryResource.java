@@ -1,11 +1,14 @@
 package io.penstock.billing.budget;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.billing.catalog.MeterTerms;
+import io.penstock.billing.catalog.PlanView;
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.Estimate;
+import io.penstock.billing.subscription.FirstPayment;
 import io.penstock.billing.usage.UsageTotals;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
@@ -49,16 +52,40 @@ public class SummaryResource {
             Instant updatedAt,
             List<Estimate.Line> lines,
             List<Estimate.Meter> meters,
-            List<ProjectShare> projects) {}
+            List<ProjectShare> projects,
+            FirstPaymentView firstPayment) {}
+
+    /** {@code missing} is in minor units. */
+    public record FirstPaymentView(long missing, List<CapView> caps) {
+        static FirstPaymentView of(FirstPayment.Awaited awaited) {
+            return new FirstPaymentView(
+                    awaited.missing(),
+                    awaited.caps().stream()
+                            .map(cap -> new CapView(
+                                    cap.meter().key(), PlanView.decimal(cap.used()), PlanView.decimal(cap.allowance())))
+                            .toList());
+        }
+    }
+
+    /** Both quantities are in GB. */
+    public record CapView(String meter, String used, String cap) {}
 
     public record ProjectShare(String projectId, String name, long amount) {}
 
     /** The bytes that a capped meter has left. */
-    public record Left(BigInteger untilUsedUp, BigInteger untilDisconnected) {
-        static Left of(Estimate.Cap cap) {
+    public record Left(
+            BigInteger untilUsedUp,
+            BigInteger untilDisconnected,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean untilFirstPayment) {
+        Left least(Left other) {
+            return untilUsedUp.compareTo(other.untilUsedUp) <= 0 ? this : other;
+        }
+
+        static Left of(Estimate.Cap cap, boolean untilFirstPayment) {
             return new Left(
                     cap.bytesUntil(100).max(BigInteger.ZERO),
-                    cap.bytesUntil(MeterTerms.DISCONNECT_PERCENT).max(BigInteger.ZERO));
+                    cap.bytesUntil(MeterTerms.DISCONNECT_PERCENT).max(BigInteger.ZERO),
+                    untilFirstPayment);
         }
     }
 
@@ -106,7 +133,8 @@ public class SummaryResource {
                     totals.mark(org).updatedAt(),
                     estimate.lines(),
                     estimate.meters(),
-                    projects(org, spending));
+                    projects(org, spending),
+                    spending.awaited().map(FirstPaymentView::of).orElse(null));
         });
     }
 
@@ -114,10 +142,14 @@ public class SummaryResource {
     @GET
     @Path("/orgs/{org}/usage/caps")
     public Map<String, Left> caps(@PathParam("org") String org) {
-        return transactions.tenant(
-                org,
-                () -> spendings.of(org).estimate().caps().stream()
-                        .collect(Collectors.toMap(cap -> cap.meter().key(), Left::of)));
+        return transactions.tenant(org, () -> {
+            Spending spending = spendings.of(org);
+            return spending.estimate().withMoreCaps(spending.unpaidCaps()).caps().stream()
+                    .collect(Collectors.toMap(
+                            cap -> cap.meter().key(),
+                            cap -> Left.of(cap, spending.unpaidCaps().contains(cap)),
+                            Left::least));
+        });
     }
 
     private List<ProjectShare> projects(String org, Spending spending) {

@@ -22,6 +22,9 @@ class Watch {
     /** The allowance of REST transfers is used up. */
     boolean transfersStopped;
 
+    /** A cap that ends with the first payment is used up. */
+    boolean untilFirstPayment;
+
     /** The id of the budget that came with the first paid plan. It may have been deleted since. */
     String defaultBudget;
 

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Currency;
 import java.util.List;
 
@@ -28,6 +29,7 @@ public final class CheckCatalog {
                     + String.join(", ", book.plans().keySet()) + ". Currencies: "
                     + String.join(", ", book.currencies().keySet()) + ".");
             printWorstCases(book, file.unitCosts(), out);
+            printLosses(book, file.unitCosts(), out);
             return 0;
         } catch (CatalogException e) {
             err.println(e.getMessage());
@@ -49,11 +51,46 @@ public final class CheckCatalog {
                 if (plan.equals(versions.getLast())) {
                     worst.rows().stream().filter(row -> row.cost() != null).forEach(row -> print(row, costs, out));
                     if (plan.trialDays() > 0) {
-                        out.printf("%s, in a trial: %s%n", plan.key(), total(WorstCase.ofTrial(plan, costs), costs));
+                        out.printf(
+                                "%s, in a trial: %s%n", plan.key(), total(WorstCase.ofTrial(book, plan, costs), costs));
+                    }
+                    if (plan.priced()) {
+                        printUnpaid(book, plan, costs, out);
                     }
                 }
             }
         }
+    }
+
+    private static void printUnpaid(PriceBook book, PlanVersion plan, UnitCosts costs, PrintStream out) {
+        WorstCase worst = WorstCase.ofUnpaid(book, plan, costs);
+        BigDecimal fee = Losses.fee(plan, costs.currency());
+        String multiple = worst.total()
+                .filter(_ -> fee.signum() > 0)
+                .map(cost -> ", " + cost.divide(fee, 1, RoundingMode.UP) + " times its fee")
+                .orElse("");
+        out.printf("%s, in all until a first payment: %s%s%n", plan.key(), total(worst, costs), multiple);
+        worst.rows().stream().filter(row -> row.cost() != null).forEach(row -> print(row, costs, out));
+    }
+
+    /** A version whose subscribers are being moved is left out. */
+    private static void printLosses(PriceBook book, UnitCosts costs, PrintStream out) {
+        List<String> lines = new ArrayList<>();
+        for (PlanVersion plan :
+                book.plans().values().stream().flatMap(List::stream).toList()) {
+            if (plan.moveTo() == null) {
+                String name = "  " + plan.key() + ", version " + plan.version() + ": ";
+                Losses.of(plan, costs).forEach(loss -> lines.add(name + loss));
+                Losses.unchecked(plan, costs)
+                        .forEach(currency -> lines.add(name + "no fee gives a rate of exchange for " + currency));
+            }
+        }
+        out.println();
+        out.println(
+                lines.isEmpty()
+                        ? "No price for further use is below its cost, apart from versions with move_to."
+                        : "Prices for further use that are below their cost, or cannot be compared with it:");
+        lines.forEach(out::println);
     }
 
     private static String total(WorstCase worst, UnitCosts costs) {

@@ -47,6 +47,11 @@ public record PlanVersion(
                 || meters.values().stream().anyMatch(MeterTerms::priced);
     }
 
+    PlanVersion withLimits(Map<String, Long> other) {
+        return new PlanVersion(
+                key, version, name, description, isPublic, other, prices, meters, trialDays, dunning, moveTo);
+    }
+
     /** What a subscriber who pays in this currency was promised, by the keys of the catalogue file. */
     Map<String, String> terms(String currency) {
         Map<String, String> terms = new TreeMap<>();

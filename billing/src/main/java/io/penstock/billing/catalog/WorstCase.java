@@ -1,18 +1,24 @@
 package io.penstock.billing.catalog;
 
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The most that one organisation's traffic and data can cost the operator in a month without being charged. Pure. */
+/** The most that one organisation's traffic and data can cost the operator, in a month without being charged or before it first pays. Pure. */
 record WorstCase(List<Row> rows) {
     /** The time that is assumed from passing an allowance until its restriction holds on the nodes. */
     static final int SECONDS_TO_ENFORCE = 30;
 
     private static final int GB_DIGITS = 9;
+
+    /** From the start of the longest month to its invoice. */
+    private static final int DAYS_TO_INVOICE = 34;
+
+    private static final BigDecimal DAYS_A_MONTH = BigDecimal.valueOf(30);
 
     /**
      * @param gigabytes null if nothing bounds it, like {@code cost}
@@ -28,15 +34,45 @@ record WorstCase(List<Row> rows) {
         }
     }
 
-    /** In a trial, every allowance of traffic is a cap and storage is free up to its limit. */
-    static WorstCase ofTrial(PlanVersion plan, UnitCosts costs) {
+    /** In a trial, every allowance of traffic is a cap, storage is free up to its limit, and the rates are the unpaid ones. */
+    static WorstCase ofTrial(PriceBook book, PlanVersion plan, UnitCosts costs) {
         Map<PricedMeter, MeterTerms> capped = new EnumMap<>(PricedMeter.class);
         plan.meters().forEach((meter, terms) -> {
             if (meter.traffic()) {
-                capped.put(meter, new MeterTerms(terms.included(), true, null, null, List.of()));
+                capped.put(meter, capped(terms.included()));
             }
         });
-        return of(plan.limits(), capped, costs);
+        return of(UnpaidTerms.of(book, plan).plan().limits(), capped, costs);
+    }
+
+    /**
+     * The whole time on a paid plan without a first payment. Its caps hold once, whatever the months. Storage and archive
+     * are full from the first day until the operator may delete them.
+     */
+    static WorstCase ofUnpaid(PriceBook book, PlanVersion plan, UnitCosts costs) {
+        UnpaidTerms terms = UnpaidTerms.of(book, plan);
+        Map<PricedMeter, MeterTerms> capped = new EnumMap<>(PricedMeter.class);
+        terms.caps().forEach((meter, cap) -> capped.put(meter, capped(cap)));
+        List<String> stored = List.of(PricedMeter.STORAGE.key(), PricedMeter.ARCHIVE.key());
+        return new WorstCase(of(terms.plan().limits(), capped, costs).rows().stream()
+                .map(row -> stored.contains(row.name()) ? keptUntilDeletion(row, book, plan) : row)
+                .toList());
+    }
+
+    private static Row keptUntilDeletion(Row month, PriceBook book, PlanVersion plan) {
+        if (month.cost() == null || month.cost().signum() == 0) {
+            return month;
+        }
+        if (plan.dunning() == null) {
+            return Row.unbounded(month.name());
+        }
+        int days = DAYS_TO_INVOICE + book.paymentTermsDays() + plan.dunning().pendingDeletionAfterDays();
+        BigDecimal cost = month.cost().multiply(BigDecimal.valueOf(days)).divide(DAYS_A_MONTH, MathContext.DECIMAL64);
+        return new Row(month.name(), month.gigabytes(), cost, month.bound() + " for " + days + " days");
+    }
+
+    private static MeterTerms capped(BigDecimal cap) {
+        return new MeterTerms(cap, true, null, null, List.of());
     }
 
     static WorstCase of(PlanVersion plan, UnitCosts costs) {
@@ -81,7 +117,7 @@ record WorstCase(List<Row> rows) {
     private static Row row(Map<String, Long> limits, PricedMeter meter, MeterTerms terms, UnitCosts costs) {
         BigDecimal unitCost = costs.of(meter);
         if (terms != null && terms.priced()) {
-            return Row.of(meter.key(), terms.included(), unitCost, priced(terms, unitCost, costs.currency()));
+            return Row.of(meter.key(), terms.included(), unitCost, "included; more is charged");
         }
         if (terms != null && terms.capped()) {
             // Writes and REST transfers end at the allowance, and the others only when clients are disconnected.
@@ -97,14 +133,6 @@ record WorstCase(List<Row> rows) {
         return unitCost.signum() == 0
                 ? Row.of(meter.key(), BigDecimal.ZERO, unitCost, "costs nothing")
                 : Row.unbounded(meter.key());
-    }
-
-    private static String priced(MeterTerms terms, BigDecimal unitCost, String currency) {
-        BigDecimal size = terms.packageSize() == null ? BigDecimal.ONE : terms.packageSize();
-        boolean loses = terms.tiers().stream()
-                .map(tier -> tier.unitPrices().get(currency))
-                .anyMatch(price -> price != null && price.compareTo(unitCost.multiply(size)) < 0);
-        return "included; more is charged" + (loses ? ", below the cost of " + PlanView.decimal(unitCost) : "");
     }
 
     /** What all accounts move at a rate on all nodes until a restriction holds. */

@@ -11,6 +11,7 @@ import io.penstock.billing.dunning.Dunning;
 import io.penstock.billing.store.DueRows;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.Entitled;
+import io.penstock.billing.subscription.FirstPayment;
 import io.penstock.billing.subscription.Subscription;
 import io.penstock.billing.subscription.Subscriptions;
 import io.penstock.support.sql.Sql;
@@ -37,6 +38,7 @@ public class Entitlements implements Entitled {
     private final Dunning dunning;
     private final BudgetRestrictions budgets;
     private final Catalog catalog;
+    private final FirstPayment firstPayment;
 
     private record Stored(long generation, String content) {}
 
@@ -51,7 +53,8 @@ public class Entitlements implements Entitled {
             Overrides overrides,
             Dunning dunning,
             BudgetRestrictions budgets,
-            Catalog catalog) {
+            Catalog catalog,
+            FirstPayment firstPayment) {
         this.transactions = transactions;
         this.sql = sql;
         this.due = due;
@@ -63,6 +66,7 @@ public class Entitlements implements Entitled {
         this.dunning = dunning;
         this.budgets = budgets;
         this.catalog = catalog;
+        this.firstPayment = firstPayment;
     }
 
     @Scheduled(
@@ -102,7 +106,7 @@ public class Entitlements implements Entitled {
                 restrictions);
         return Entitlement.of(
                 orgId,
-                subscription.plan(),
+                firstPayment.planInForce(orgId),
                 overrides.list(orgId),
                 standing,
                 restrictions,

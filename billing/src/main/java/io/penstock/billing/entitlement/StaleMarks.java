@@ -8,6 +8,7 @@ import io.penstock.billing.catalog.PriceBook;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.CustomerCreated;
 import io.penstock.billing.dunning.StandingChanged;
+import io.penstock.billing.ledger.MoneyMoved;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.SubscriptionChanged;
 import io.penstock.support.sql.Sql;
@@ -55,6 +56,10 @@ class StaleMarks {
     }
 
     void standingChanged(@Observes StandingChanged event) {
+        mark(event.orgId());
+    }
+
+    void moneyMoved(@Observes MoneyMoved event) {
         mark(event.orgId());
     }
 

@@ -52,7 +52,8 @@ public record Standing(
         return budgets.stream()
                 .filter(budget -> budget.projectId() == null)
                 .max(Comparator.comparing(BudgetRestriction::action))
-                .filter(budget -> Restriction.of(budget.action()).compareTo(standing.restriction) > 0)
+                .filter(budget -> Restriction.of(budget.action()).compareTo(standing.restriction) > 0
+                        || (standing.reason == null && budget.awaitsFirstPayment()))
                 .map(standing::with)
                 .orElse(standing);
     }
@@ -76,13 +77,18 @@ public record Standing(
     private Standing with(BudgetRestriction budget) {
         Restriction stricter = Restriction.of(budget.action());
         String effect = switch (stricter) {
-            case NONE, BLOCK_GROWTH -> "Streams accept no messages";
+            case NONE -> "REST transfers are stopped";
+            case BLOCK_GROWTH -> "Streams accept no messages";
             case STOP_PUBLISH -> "Clients cannot publish";
             case STOP_ALL -> "Clients cannot connect";
         };
-        String text = budget.reason().equals("allowance_used")
-                ? "The plan's allowance is used up. " + effect + " until next month or an upgrade."
-                : "A budget is spent. " + effect + " until next month, or until the budget is raised or lifted.";
+        String text = switch (budget.reason()) {
+            case "allowance_used" -> "The plan's allowance is used up. " + effect + " until next month or an upgrade.";
+            case BudgetRestriction.FIRST_PAYMENT_DUE ->
+                "The traffic that the plan allows before a first payment is used up. " + effect
+                        + " until you pay. See Billing.";
+            default -> "A budget is spent. " + effect + " until next month, or until the budget is raised or lifted.";
+        };
         return new Standing(
                 state,
                 stricter,

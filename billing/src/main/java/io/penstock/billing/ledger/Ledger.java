@@ -5,6 +5,7 @@ import io.penstock.billing.customer.Customer;
 import io.penstock.billing.store.Ids;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +15,12 @@ import java.util.Map;
 public class Ledger {
     private final Sql sql;
     private final BillingClock clock;
+    private final Event<MoneyMoved> moved;
 
-    Ledger(Sql sql, BillingClock clock) {
+    Ledger(Sql sql, BillingClock clock, Event<MoneyMoved> moved) {
         this.sql = sql;
         this.clock = clock;
+        this.moved = moved;
     }
 
     /**
@@ -45,6 +48,9 @@ public class Ledger {
                 at,
                 accounts.stream().map(LedgerAccount::name).toArray(String[]::new),
                 accounts.stream().mapToLong(amounts::get).toArray());
+        if (amounts.getOrDefault(LedgerAccount.CASH, 0L) != 0) {
+            moved.fire(new MoneyMoved(customer.orgId));
+        }
     }
 
     public void transfer(

@@ -3,10 +3,12 @@ package io.penstock.billing.payment;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.invoice.Reversals;
+import io.penstock.billing.ledger.MoneyMoved;
 import io.penstock.billing.payment.provider.CardProvider.Dispute;
 import io.penstock.billing.store.Transactions;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import jakarta.persistence.EntityManager;
 import java.util.List;
 import org.jboss.logging.Logger;
@@ -24,6 +26,7 @@ class Disputes {
     private final Invoices invoices;
     private final Reversals reversals;
     private final CardCollections collections;
+    private final Event<MoneyMoved> moved;
 
     Disputes(
             Transactions transactions,
@@ -33,7 +36,8 @@ class Disputes {
             Providers providers,
             Invoices invoices,
             Reversals reversals,
-            CardCollections collections) {
+            CardCollections collections,
+            Event<MoneyMoved> moved) {
         this.transactions = transactions;
         this.entities = entities;
         this.sql = sql;
@@ -42,6 +46,7 @@ class Disputes {
         this.invoices = invoices;
         this.reversals = reversals;
         this.collections = collections;
+        this.moved = moved;
     }
 
     /** Call this outside any transaction. */
@@ -74,6 +79,7 @@ class Disputes {
         }
         payment.disputeStatus = dispute.status();
         payment.disputeRefundable = dispute.refundable();
+        moved.fire(new MoneyMoved(payment.orgId));
     }
 
     private void book(Payment payment, Dispute dispute) {

@@ -8,6 +8,7 @@ import java.math.BigInteger;
 import java.math.RoundingMode;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What a month has cost so far, before tax and credit: its whole fee and its usage. Amounts are in minor units.
@@ -53,6 +54,11 @@ public record Estimate(
         public boolean reached(int percent) {
             return used.signum() > 0 && bytesUntil(percent).signum() <= 0;
         }
+    }
+
+    public Estimate withMoreCaps(List<Cap> more) {
+        List<Cap> all = Stream.concat(caps.stream(), more.stream()).toList();
+        return new Estimate(period, currency, lines, meters, all, nextInvoiceAt);
     }
 
     /** Whether an allowance is used up that stops publishing. */

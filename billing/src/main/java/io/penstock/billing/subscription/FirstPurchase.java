@@ -45,7 +45,8 @@ class FirstPurchase {
         if (owners.oweElsewhere(customer)) {
             return Optional.of(ProblemException.of(
                     ErrorCode.PAYMENT_REQUIRED,
-                    "One of the owners has or had another organisation whose first invoice is unpaid or still to come."
+                    "One of the owners has or had another organisation whose first invoice is unpaid or still to come,"
+                            + " or has paid less than a month's fee."
                             + " You can choose a paid plan once it is paid. Support can help you sooner."));
         }
         return switch (catalog.current().firstPaidPlan()) {

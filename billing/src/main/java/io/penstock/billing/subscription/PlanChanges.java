@@ -30,6 +30,7 @@ public class PlanChanges {
     private final Issuer issuer;
     private final Payments payments;
     private final PlanMail mail;
+    private final FirstPayment firstPayment;
 
     PlanChanges(
             Transactions transactions,
@@ -40,7 +41,8 @@ public class PlanChanges {
             Quotes quotes,
             Issuer issuer,
             Payments payments,
-            PlanMail mail) {
+            PlanMail mail,
+            FirstPayment firstPayment) {
         this.transactions = transactions;
         this.catalog = catalog;
         this.customers = customers;
@@ -50,6 +52,7 @@ public class PlanChanges {
         this.issuer = issuer;
         this.payments = payments;
         this.mail = mail;
+        this.firstPayment = firstPayment;
     }
 
     /**
@@ -65,6 +68,7 @@ public class PlanChanges {
         if (customer.closed) {
             throw ProblemException.conflict("The organisation is closed.");
         }
+        firstPayment.assigning(customer, row, plan);
         long revision = row.revision;
         if (plan.equals(subscriptions.plan(row)) && row.trialEndsAt == null) {
             schedule.withdraw(row, now);

@@ -23,6 +23,9 @@ class SubscriptionRow {
     String planKey;
     int planVersion;
 
+    /** The plan that the operator gave the organisation, on which it needs no first payment; or null. */
+    String approvedPlan;
+
     /** Null outside a trial. */
     Instant trialEndsAt;
 

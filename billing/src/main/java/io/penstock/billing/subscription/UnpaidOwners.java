@@ -8,6 +8,7 @@ import io.penstock.billing.customer.Liabilities;
 import io.penstock.billing.invoice.InvoiceIssued;
 import io.penstock.billing.invoice.InvoiceReopened;
 import io.penstock.billing.invoice.InvoiceSettled;
+import io.penstock.billing.ledger.MoneyMoved;
 import io.penstock.billing.store.Transactions;
 import io.penstock.support.mail.Mailboxes;
 import io.penstock.support.sql.Sql;
@@ -18,7 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Remembers the owners of an organisation from its first paid plan to its first paid invoice, also after they leave.
+ * Remembers the owners of an organisation from its first paid plan to its first payment, also after they leave.
  * Unless they say otherwise, methods run in the caller's transaction, under the organisation's lock.
  */
 @ApplicationScoped
@@ -30,22 +31,32 @@ class UnpaidOwners implements Liabilities {
     private final Customers customers;
     private final Subscriptions subscriptions;
     private final Catalog catalog;
+    private final FirstPayment firstPayment;
 
     UnpaidOwners(
-            Transactions transactions, Sql sql, Customers customers, Subscriptions subscriptions, Catalog catalog) {
+            Transactions transactions,
+            Sql sql,
+            Customers customers,
+            Subscriptions subscriptions,
+            Catalog catalog,
+            FirstPayment firstPayment) {
         this.transactions = transactions;
         this.sql = sql;
         this.customers = customers;
         this.subscriptions = subscriptions;
         this.catalog = catalog;
+        this.firstPayment = firstPayment;
     }
 
-    /** Whether money or credit has settled an invoice. An amount that was carried forward or reversed does not count. */
+    /**
+     * Whether money or credit has settled an invoice, and the plan waits for no first payment. An amount that was carried
+     * forward or reversed does not count.
+     */
     boolean hasPaid(String orgId) {
         return sql.first("""
                         select from invoice
                         where org_id = ? and status = 'PAID' and amount_paid + credits_applied > amount_rebilled limit 1
-                        """, row -> true, orgId).isPresent();
+                        """, row -> true, orgId).isPresent() && firstPayment.missing(orgId) == 0;
     }
 
     /**
@@ -82,11 +93,7 @@ class UnpaidOwners implements Liabilities {
     }
 
     void issued(@Observes InvoiceIssued event) {
-        if (hasPaid(event.orgId())) {
-            forget(event.orgId());
-        } else {
-            remember(event.orgId());
-        }
+        review(event.orgId());
     }
 
     void settled(@Observes InvoiceSettled event) {
@@ -95,8 +102,20 @@ class UnpaidOwners implements Liabilities {
         }
     }
 
+    void moneyMoved(@Observes MoneyMoved event) {
+        review(event.orgId());
+    }
+
     void reopened(@Observes InvoiceReopened event) {
         remember(event.orgId());
+    }
+
+    private void review(String orgId) {
+        if (hasPaid(orgId)) {
+            forget(orgId);
+        } else {
+            remember(orgId);
+        }
     }
 
     private void remember(String orgId) {

@@ -17,6 +17,7 @@ public class TestingCatalog {
     private final Map<String, String> versions = new LinkedHashMap<>();
     private final Map<String, Boolean> onSale = new LinkedHashMap<>();
     private String firstPaidPlan = "invoice";
+    private String defaultPlan = "free";
 
     TestingCatalog(Catalog catalog) {
         this.catalog = catalog;
@@ -30,7 +31,9 @@ public class TestingCatalog {
 
     /** The shipped file without later versions of its plans, so that tests do not change when one is added. */
     static String firstVersions() {
-        return new String(CatalogFile.shipped(), UTF_8).replaceAll("(?m)^ {6}- version: (?!1$).*\\n(?: {8}.*\\n)+", "");
+        return new String(CatalogFile.shipped(), UTF_8)
+                .replaceAll("(?m)^ {6}- version: (?!1$).*\\n(?: {8}.*\\n)+", "")
+                .replaceAll(" +move_to: \\d+\n", "");
     }
 
     /** Returns the new plan's key. */
@@ -52,7 +55,14 @@ public class TestingCatalog {
         load();
     }
 
+    /** Holds until {@link #withdraw}. */
+    public void defaultPlan(String key) {
+        defaultPlan = key;
+        load();
+    }
+
     public void withdraw() {
+        defaultPlan = "free";
         firstPaidPlan = "invoice";
         onSale.replaceAll((key, offered) -> false);
         load();
@@ -68,6 +78,8 @@ public class TestingCatalog {
         versions.forEach(
                 (key, list) -> text.append("  %s: { name: Test, description: Test, public: %s, versions: [%s] }\n"
                         .formatted(key, onSale.get(key), list)));
-        return text.toString().replace("# first_paid_plan: payment", "first_paid_plan: " + firstPaidPlan);
+        return text.toString()
+                .replace("default_plan: free", "default_plan: " + defaultPlan)
+                .replace("# first_paid_plan: payment", "first_paid_plan: " + firstPaidPlan);
     }
 }

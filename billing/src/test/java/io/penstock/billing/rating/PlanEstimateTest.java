@@ -28,14 +28,14 @@ class PlanEstimateTest {
     @CsvSource(delimiter = '|', textBlock = """
             free      | EGRESS      |    51 |     0
             developer | EGRESS      |   100 |  2900
-            developer | EGRESS      |   101 |  2909
+            developer | EGRESS      |   101 |  2912
             developer | STORAGE     |    21 |  2920
             developer | ARCHIVE     |    51 |  2904
             developer | CONNECTIONS |   500 |  2900
             developer | CONNECTIONS |   501 |  3400
             developer | CONNECTIONS |   601 |  3900
-            pro       | EGRESS      |  1001 | 19908
-            pro       | EGRESS      | 11001 | 99905
+            pro       | EGRESS      |  1001 | 19912
+            pro       | EGRESS      | 11001 | 134911
             pro       | STORAGE     |   201 | 19915
             pro       | ARCHIVE     |   501 | 19903
             pro       | CONNECTIONS |  2500 | 19900

@@ -19,6 +19,7 @@ import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -92,6 +93,23 @@ public class SubscriptionResource {
         String path = TenantBilling.path(org, "subscription");
         prepare(org, form.plan()).filter(UseReports.Outlook::lowers).ifPresent(known -> reports.reportLater(org));
         return billing.change(org, new Change("PUT", path, "subscription.changed", form, Map.of("plan", form.plan())));
+    }
+
+    @POST
+    @Path("/actions/invoice-first-payment")
+    @Requires(Permission.BILLING_WRITE)
+    @Endpoint(
+            id = "invoiceFirstPayment",
+            summary = "Get an invoice for the first payment",
+            description = "Answers with the largest open invoice. If the open invoices ask for less than "
+                    + "`first_payment.missing` of the usage summary, next month's fee is invoiced first, and a "
+                    + "card on file is charged. Repeating the call issues no further invoice. 409 if the plan "
+                    + "waits for no first payment.")
+    @Returns(schema = "Invoice")
+    public RestResponse<JsonNode> invoiceFirstPayment(@PathParam("org") String org, Body<Void> body) {
+        body.requireEmpty();
+        String path = TenantBilling.path(org, "subscription", "actions", "invoice-first-payment");
+        return billing.change(org, new Change("POST", path, "subscription.invoice_requested"));
     }
 
     @GET

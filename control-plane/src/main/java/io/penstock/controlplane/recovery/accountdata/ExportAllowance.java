@@ -42,12 +42,18 @@ class ExportAllowance {
             return Optional.empty();
         }
         long egress = disconnected ? 0 : left(caps.at("/egress_bytes/until_disconnected"));
+        boolean unpaid = caps.at("/egress_bytes/until_first_payment").asBoolean();
         if (beyond > egress) {
             throw ProblemException.of(
                             ErrorCode.PLAN_LIMIT_EXCEEDED,
-                            "The export has up to " + size(bytes) + ", and this month's allowances leave "
+                            "The export has up to " + size(bytes) + ", and "
+                                    + (unpaid ? "the caps before a first payment" : "this month's allowances")
+                                    + " leave "
                                     + size(rest + egress) + " for it. Export fewer streams with ?streams= or"
-                                    + " ?except=, wait for the next month, or move to a larger plan.")
+                                    + " ?except=, "
+                                    + (unpaid
+                                            ? "or pay under Billing."
+                                            : "wait for the next month, or move to a larger plan."))
                     .param("limit", "rest_bytes")
                     .param("bytes_left", rest + egress);
         }
@@ -56,7 +62,8 @@ class ExportAllowance {
         return Optional.of(
                 beyond < left(caps.at("/egress_bytes/until_used_up"))
                         ? warning
-                        : warning + " That may use up the egress too, which stops publishing until the next month.");
+                        : warning + " That may use up the egress too, which stops publishing until "
+                                + (unpaid ? "you pay." : "the next month."));
     }
 
     /** Empty while billing is away, which must not keep anybody from their data. */

@@ -19,7 +19,17 @@ public record Standing(
         @Doc("What the broker enforces; see `BudgetAction`.")
         Restriction restriction,
 
-        @Nullable @Doc(values = {"payment_overdue", "budget_exceeded", "allowance_used", "abuse", "legal", "other"})
+        @Nullable
+        @Doc(
+                values = {
+                    "payment_overdue",
+                    "budget_exceeded",
+                    "allowance_used",
+                    "first_payment_due",
+                    "abuse",
+                    "legal",
+                    "other"
+                })
         String reason,
 
         @Nullable @Doc("A sentence for the user.") String message,
@@ -60,6 +70,11 @@ public record Standing(
 
     public boolean suspended() {
         return state == State.SUSPENDED || state == State.PENDING_DELETION;
+    }
+
+    /** Whether billing names a payment as the way to lift what is restricted. */
+    public boolean awaitsPayment() {
+        return "first_payment_due".equals(reason) || "payment_overdue".equals(reason);
     }
 
     public boolean refusesGrowth() {

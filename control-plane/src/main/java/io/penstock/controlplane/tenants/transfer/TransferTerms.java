@@ -56,11 +56,13 @@ record TransferTerms(
         }
         if (entitlement.transfersStopped() && !asClient) {
             String client = Restriction.STOP_ALL.isNamedBy(restriction) ? "Wait" : "Use a NATS client, wait";
-            return ProblemException.of(
-                            ErrorCode.PLAN_LIMIT_EXCEEDED,
-                            "This month's REST transfers of the "
-                                    + entitlement.plan().name() + " plan are used up. " + client
-                                    + " for the next month, or move to a larger plan.")
+            String plan = entitlement.plan().name();
+            String detail = entitlement.standing().awaitsPayment() && !entitlement.freePlan()
+                    ? "The REST transfers that the " + plan + " plan allows before a first payment are used up."
+                            + " Pay under Billing, and they resume by themselves."
+                    : "This month's REST transfers of the " + plan + " plan are used up. " + client
+                            + " for the next month, or move to a larger plan.";
+            return ProblemException.of(ErrorCode.PLAN_LIMIT_EXCEEDED, detail)
                     .param("limit", "rest_bytes")
                     .param("plan", entitlement.plan().key());
         }
