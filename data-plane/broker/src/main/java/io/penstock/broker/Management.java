@@ -14,6 +14,12 @@ public final class Management {
     /** Below it, nodes exchange an account's MQTT messages with their stream. */
     public static final String MQTT_PREFIX = INBOX_PREFIX + "mqtt.";
 
+    /** Prefix of the streams in which the control plane stores snapshots. They cause no advisories. */
+    public static final String SNAPSHOT_STREAM_PREFIX = "PENSTOCK_SNAPSHOT_snap_";
+
+    /** Prefix of those streams' subjects. No wildcard matches them. */
+    public static final String SNAPSHOT_CHUNK_PREFIX = "$PENSTOCK.snapshot.";
+
     /** Prefix of the queue groups of live tails. They get messages, but no consumer delivers because of them. */
     public static final String TAIL_QUEUE_PREFIX = "_penstock_tail_";
 

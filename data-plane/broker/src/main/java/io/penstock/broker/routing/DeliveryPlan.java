@@ -158,7 +158,7 @@ final class DeliveryPlan {
         if (match.isEmpty()) {
             return new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS, MoveMark.NONE);
         }
-        if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0])) {
+        if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0]) && !ServiceTraffic.maySkip(bytes, offset, length, match.plain()[0])) {
             SubscriptionEntry sub = match.plain()[0];
             Hop hop = hop(sub, sub.isAlias() ? new String(bytes, offset, length, StandardCharsets.ISO_8859_1) : null);
             // An answer on its way to an inbox: each has a subject of its own, so no cache spares this.
@@ -303,6 +303,9 @@ final class DeliveryPlan {
         }
 
         private boolean isKeptFrom(SubscriptionEntry sub) {
+            if (ServiceTraffic.skips(account, subject, sub)) {
+                return true;
+            }
             DenyFilter filter = sub.original().filter();
             // The account check stands here although the graph is the account's own: it costs nothing per message.
             if (sub.account() != account

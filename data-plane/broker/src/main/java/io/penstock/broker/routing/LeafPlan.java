@@ -24,10 +24,14 @@ final class LeafPlan {
      * @param subject the subject in the link's account if the message is imported or has an alias, else null
      * @param cluster messages from this cluster are left out; null for an imported message, which is new to the link
      * @param plain whether it gets every message, and not only those for which a queue group's member is chosen there
+     * @param catchAll whether all its subscriptions begin with a wildcard
      * @param guard null unless all its subscriptions have one
      */
-    record Link(LeafEndpoint endpoint, Slice subject, byte[] cluster, boolean plain, InboxGuard guard) {
+    record Link(LeafEndpoint endpoint, Slice subject, byte[] cluster, boolean plain, boolean catchAll, InboxGuard guard) {
         boolean admits(Envelope message) {
+            if (catchAll && ServiceTraffic.isCall(message)) {
+                return false;
+            }
             boolean admitted = guard == null || guard.admits(message);
             if (!admitted) {
                 message.withhold();
@@ -62,7 +66,7 @@ final class LeafPlan {
         Link link = links.get(index);
         InboxGuard guard = sub.guard() == null ? null : link.guard();
         links.set(
-                index, new Link(endpoint, link.subject(), link.cluster(), link.plain() || sub.queue() == null, guard));
+                index, new Link(endpoint, link.subject(), link.cluster(), link.plain() || sub.queue() == null, link.catchAll() && sub.isCatchAll(), guard));
         if (sub.queue() != null) {
             addMember(sub.queue(), new Member(~index, link.cluster(), sub.units()));
         }
@@ -79,6 +83,7 @@ final class LeafPlan {
                 subject,
                 way.imported() ? null : bytes(way.endpoint().peerCluster()),
                 false,
+                true,
                 first.guard()));
         return links.size() - 1;
     }

@@ -16,6 +16,7 @@ public final class ManagementSubjects {
     private static final byte[] INBOX = bytes(Management.INBOX_PREFIX);
     private static final byte[] LETTERS = bytes(Management.LETTERS_PREFIX);
     private static final byte[] MQTT = bytes(Management.MQTT_PREFIX);
+    private static final byte[] CHUNKS = bytes(Management.SNAPSHOT_CHUNK_PREFIX);
     private static final byte[] JETSTREAM = bytes("$JS.");
     private static final byte[] SYSTEM = bytes("$SYS.");
     /** Where the prefix first differs from that of ordinary inboxes. */
@@ -40,6 +41,9 @@ public final class ManagementSubjects {
 
     /** Whether it counts as the tenant's traffic. Dead letters, standbys' copies and MQTT use such inboxes for its data. */
     public static boolean isMetered(Envelope message) {
+        if (isInbox(message.replySlice()) && message.subjectSlice().startsWith(CHUNKS)) {
+            return false;
+        }
         return !isHidden(message) || carriesData(message.subjectSlice()) || carriesData(message.replySlice());
     }
 

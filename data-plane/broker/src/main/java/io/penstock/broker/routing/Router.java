@@ -395,6 +395,9 @@ public final class Router {
         if (probes.take(message, sub, receiver)) {
             return 1;
         }
+        if (sub.isCatchAll() && ServiceTraffic.isCall(message)) {
+            return 0;
+        }
         if (!receiver.echoes() && receiver == message.connection() && !message.isForwarded()) {
             return 0;
         }

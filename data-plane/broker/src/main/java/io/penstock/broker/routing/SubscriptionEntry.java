@@ -148,6 +148,15 @@ public final class SubscriptionEntry implements Subscription {
         return target instanceof SubscriptionTarget.Handler handler && handler.scope() == scope;
     }
 
+    /** Whether it begins with a wildcard, here or in the account that imports it. */
+    boolean isCatchAll() {
+        return isWildcard(pattern.charAt(0)) || isWildcard(original().pattern.charAt(0));
+    }
+
+    private static boolean isWildcard(char first) {
+        return first == '>' || first == '*';
+    }
+
     /** Whether it counts among the subscriptions of the tenant's clients. */
     boolean isCounted() {
         return !isShadow() && target instanceof SubscriptionTarget.Client client && !client.management();

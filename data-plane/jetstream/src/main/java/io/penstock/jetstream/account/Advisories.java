@@ -1,5 +1,6 @@
 package io.penstock.jetstream.account;
 
+import io.penstock.broker.Management;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.Authority;
@@ -22,6 +23,7 @@ public final class Advisories {
     private static final String ADVISORY = "$JS.EVENT.ADVISORY.";
     private static final String STREAM = ADVISORY + "STREAM.";
     private static final String CONSUMER = ADVISORY + "CONSUMER.";
+    private static final String OF_SNAPSHOT = "." + Management.SNAPSHOT_STREAM_PREFIX;
     private static final String TYPE = "io.nats.jetstream.advisory.v1.";
     private static final String LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
@@ -84,7 +86,7 @@ public final class Advisories {
     }
 
     private boolean unheard(String subject) {
-        return client == null || !client.hasInterest(subject);
+        return client == null || !client.hasInterest(subject) || subject.contains(OF_SNAPSHOT);
     }
 
     /** A stream was created, changed or deleted. */
@@ -274,14 +276,14 @@ public final class Advisories {
     }
 
     /**
-     * A backup of a stream began or ended, or a stream comes from one.
+     * A backup of a stream began or ended, or a stream comes from one. The tenant does not hear of the service's backups.
      *
      * @param word the subject's, such as {@code SNAPSHOT_CREATE}
      * @param fields what the advisory says beside stream and client
      */
     public void backup(String word, String stream, ObjectNode fields, MessageOrigin origin) {
         String subject = subject(STREAM + word, stream);
-        if (unheard(subject)) {
+        if ((word.startsWith("SNAPSHOT") && origin != null && origin.management()) || unheard(subject)) {
             return;
         }
         ObjectNode node = event(word.toLowerCase(Locale.ROOT), stream);

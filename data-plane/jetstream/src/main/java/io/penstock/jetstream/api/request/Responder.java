@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.request;
 
+import io.penstock.broker.ConnectionKind;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHost;
@@ -188,6 +189,15 @@ public final class Responder {
         }
         GroupHost host = call.account().host();
         host.options().latencies().apiRequest().record(host.loop().steady() - call.heard());
-        call.account().advisories().audit(call.subject(), call.body(), call.origin(), bytes);
+        if (!isOfManagedCopy(call)) {
+            call.account().advisories().audit(call.subject(), call.body(), call.origin(), bytes);
+        }
+    }
+
+    /** A managed account pays for each advisory that it hears, so the requests of its mirrors and sources cause none. */
+    private static boolean isOfManagedCopy(ApiCall call) {
+        return call.account().limits().managed()
+                && call.origin() != null
+                && ConnectionKind.JETSTREAM.text().equals(call.origin().kind());
     }
 }
