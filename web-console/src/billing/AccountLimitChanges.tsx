@@ -36,7 +36,7 @@ export function AccountLimitChanges({ plan, preview }: { plan: Plan; preview: Su
       <p className="small ink2">
         {preview.kind === 'downgrade'
           ? 'Limits above the plan’s are lowered on that day. Messages, subscriptions and leaf nodes beyond them are then refused.'
-          : 'Your accounts share the plan’s connections, storage, streams and consumers. They get half of what the upgrade adds, and the rest stays free: give it to any account under Limits. Limits that you set yourself stay as they are.'}
+          : 'Your accounts share the plan’s connections, storage, streams and consumers. Those in use get half of what the upgrade adds, and the rest stays free: give it to any account under Limits. Limits that you set yourself stay as they are.'}
       </p>
     </>
   );

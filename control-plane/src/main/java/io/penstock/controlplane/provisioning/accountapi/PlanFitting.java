@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
+import java.util.Set;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
@@ -50,6 +51,7 @@ public class PlanFitting implements DueHandler {
     private final AccountRepository accounts;
     private final AccountViews views;
     private final AccountUse use;
+    private final UsedAccounts used;
     private final AccountSharing sharing;
     private final AccountChanges changes;
     private final NodePayload nodes;
@@ -65,6 +67,7 @@ public class PlanFitting implements DueHandler {
             AccountRepository accounts,
             AccountViews views,
             AccountUse use,
+            UsedAccounts used,
             AccountSharing sharing,
             AccountChanges changes,
             NodePayload nodes,
@@ -78,6 +81,7 @@ public class PlanFitting implements DueHandler {
         this.accounts = accounts;
         this.views = views;
         this.use = use;
+        this.used = used;
         this.sharing = sharing;
         this.changes = changes;
         this.nodes = nodes;
@@ -229,16 +233,18 @@ public class PlanFitting implements DueHandler {
     }
 
     private List<Drafted> drafts(Scope scope, Map<String, AccountUse.Use> measured) {
+        Set<String> inUse = used.of(scope);
         return accounts.list("orgId = ?1 and state <> 'deleting' order by id", scope.orgId()).stream()
-                .map(row -> new Drafted(row, draft(row, measured.getOrDefault(row.id, AccountUse.Use.NONE))))
+                .map(row -> new Drafted(row, draft(row, inUse.contains(row.id), measured.getOrDefault(row.id, AccountUse.Use.NONE))))
                 .toList();
     }
 
-    private LimitsDraft draft(AccountEntity row, AccountUse.Use measured) {
+    private LimitsDraft draft(AccountEntity row, boolean inUse, AccountUse.Use measured) {
         AccountLimits limits = views.limits(row);
         return new LimitsDraft(
                 limits,
                 ChosenLimits.of(row),
+                inUse,
                 measured,
                 sharing.imports(row.id).size(),
                 sharing.exports(row.id).size());

@@ -8,6 +8,11 @@ import java.util.Collection;
 public record DefaultLimits(Room room, String accountId, long maxPayloadBytes) {
     private static final long USUAL_ARCHIVE_BYTES = 100L << 30;
 
+    /** What a new account takes of a pool that has enough room. */
+    static long usual(Limit limit) {
+        return limit == Limit.ARCHIVE_BYTES ? USUAL_ARCHIVE_BYTES : AccountShare.of(AccountLimits.initial()).get(limit);
+    }
+
     public AccountLimits account() {
         AccountLimits usual = AccountLimits.initial();
         return new AccountLimits(

@@ -46,11 +46,14 @@ public final class LimitsDraft {
     }
 
     private final AccountLimits before;
+    private final boolean used;
     private final Amounts inUse;
     private final List<Slot> slots = new ArrayList<>();
 
-    public LimitsDraft(AccountLimits before, Set<Limit> chosen, AccountUse.Use use, long imports, long exports) {
+    /** @param used whether the account has streams, or clients can connect to it */
+    public LimitsDraft(AccountLimits before, Set<Limit> chosen, boolean used, AccountUse.Use use, long imports, long exports) {
         this.before = before;
+        this.used = used;
         this.inUse = AccountShare.inUse(use)
                 .plus(new Amounts(Map.of(
                         Limit.CONNECTIONS,
@@ -64,12 +67,16 @@ public final class LimitsDraft {
         if (AccountShare.hasJetStream(before)) {
             AccountShare.byTier(before).forEach((tier, ofTier) -> {
                 boolean flat = AccountShare.FLAT.equals(tier);
-                Amounts used =
+                Amounts taken =
                         flat ? inUse : AccountShare.inUse(tier, use.tiers().getOrDefault(tier, AccountUse.Part.NONE));
                 JETSTREAM.forEach(
-                        limit -> slots.add(new Slot(limit, tier, flat && !chosen.contains(limit), used, ofTier)));
+                        limit -> slots.add(new Slot(limit, tier, flat && !chosen.contains(limit), taken, ofTier)));
             });
         }
+    }
+
+    boolean isUsed() {
+        return used;
     }
 
     public Amounts inUse() {

@@ -16,8 +16,8 @@ public final class Resizing {
     private Resizing() {}
 
     /**
-     * Raises the limits that the tenant never set. A ceiling becomes the plan's. The accounts share half of what a pool gains, and
-     * the other half stays free for new accounts.
+     * Raises the limits that the tenant never set. A ceiling becomes the plan's. The accounts in use share half of what a pool
+     * gains. An unused account only rises to what a new one would get.
      *
      * @param handedOut what all accounts take of the pool now, holds included
      * @param least what such a limit is raised to in any case, as far as the gain goes
@@ -36,19 +36,39 @@ public final class Resizing {
             if (gained.get(limit) == 0) {
                 continue;
             }
-            List<Slot> following =
-                    slots(drafts, limit).stream().filter(slot -> slot.follows).toList();
-            long room = Math.min(gained.get(limit), free.get(limit));
+            boolean unlimited = gained.get(limit) == Amounts.UNLIMITED;
+            if (limit.pooled()) {
+                growPool(drafts, limit, Math.min(gained.get(limit), free.get(limit)), unlimited, least.get(limit));
+                continue;
+            }
             long ceiling = Math.min(to.plan().get(limit), to.allowed().get(limit));
-            for (Slot slot : following) {
-                long most = limit.pooled() ? Amounts.sum(slot.amount, room / following.size()) : ceiling;
-                long usual = limit.pooled()
-                        ? rounded(limit, Amounts.sum(slot.amount, room / 2 / following.size()))
-                        : ceiling;
-                long raised = gained.get(limit) == Amounts.UNLIMITED ? 0 : usual;
-                slot.amount = Math.max(slot.amount, Math.max(raised, Math.min(least.get(limit), most)));
+            for (Slot slot : following(drafts, limit)) {
+                slot.amount = Math.max(slot.amount, unlimited ? Math.min(least.get(limit), ceiling) : ceiling);
             }
         }
+    }
+
+    private static void growPool(List<LimitsDraft> drafts, Limit limit, long room, boolean unlimited, long least) {
+        List<Slot> all = following(drafts, limit);
+        List<Slot> used = following(drafts.stream().filter(LimitsDraft::isUsed).toList(), limit);
+        long rest = room;
+        for (Slot slot : all) {
+            if (!used.contains(slot)) {
+                long wanted = unlimited ? least : Math.max(least, DefaultLimits.usual(limit));
+                long gain = Math.clamp(wanted - slot.amount, 0, room / all.size());
+                slot.amount += gain;
+                rest -= gain;
+            }
+        }
+        for (Slot slot : used) {
+            long most = Amounts.sum(slot.amount, rest / used.size());
+            long share = unlimited ? 0 : rounded(limit, Amounts.sum(slot.amount, Math.min(room / 2, rest) / used.size()));
+            slot.amount = Math.max(slot.amount, Math.max(share, Math.min(least, most)));
+        }
+    }
+
+    private static List<Slot> following(List<LimitsDraft> drafts, Limit limit) {
+        return slots(drafts, limit).stream().filter(slot -> slot.follows).toList();
     }
 
     /** Lowers limits until they fit into {@code allowed}. Unused room goes first, from the accounts that have most of it. */

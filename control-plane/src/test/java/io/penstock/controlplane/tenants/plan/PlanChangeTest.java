@@ -46,6 +46,7 @@ class PlanChangeTest extends PlanTest {
     @Test
     void upgradeRaisesWhatThePreviewShowedAndKeepsWhatTheTenantSet() {
         Tenant tenant = Tenant.signedUp(base, "grows");
+        issueCredential(tenant, tenant.account());
         succeeded(setLimits(
                 tenant, tenant.account(), Map.of("leaf_nodes", 2, "connections", 100, "payload_bytes", 1024)));
         succeeded(setLimits(tenant, tenant.account(), Collections.singletonMap("payload_bytes", null)));
@@ -75,10 +76,44 @@ class PlanChangeTest extends PlanTest {
     }
 
     @Test
+    void anUnusedFirstAccountLeavesALargerPlanToTheNewOnes() {
+        Tenant tenant = Tenant.signedUp(base, "unused");
+        Map<String, Long> developer = Map.of("accounts", 10L, "connections", 1_000L, "storage_bytes", 100 * GIB);
+        assertThat(preview(tenant, developer)).isEmpty();
+
+        move(tenant, developer);
+
+        assertThat(value(tenant, tenant.account(), "/connections")).isEqualTo(100);
+        assertThat(value(tenant, tenant.account(), STORAGE)).isEqualTo(10 * GIB);
+        String production = create(tenant, Map.of());
+        assertThat(value(tenant, production, "/connections")).isEqualTo(100);
+        assertThat(value(tenant, production, STORAGE)).isEqualTo(10 * GIB);
+        succeeded(setLimits(tenant, production, Map.of("connections", 500)));
+        succeeded(setLimits(tenant, tenant.account(), Map.of("connections", 500)));
+    }
+
+    @Test
+    void anAccountInUseSharesTheGainWithNoUnusedOne() {
+        Tenant tenant = Tenant.signedUp(base, "partly");
+        String unused = create(tenant, Map.of());
+        assertThat(value(tenant, unused, "/connections")).isLessThan(100);
+        issueCredential(tenant, tenant.account());
+
+        move(tenant, PRO);
+
+        assertThat(value(tenant, tenant.account(), "/connections")).isEqualTo(5_025);
+        assertThat(value(tenant, unused, "/connections")).isEqualTo(100);
+        assertThat(value(tenant, unused, STORAGE)).isEqualTo(10 * GIB);
+        assertThat(value(tenant, unused, "/payload_bytes")).isEqualTo(8 * MIB);
+    }
+
+    @Test
     void defaultsGrowAndChosenLimitsDoNot() {
         Tenant tenant = Tenant.signedUp(base, "earlier");
+        issueCredential(tenant, tenant.account());
         succeeded(setLimits(tenant, tenant.account(), Map.of("connections", 7)));
         String second = create(tenant, Map.of("payload_bytes", MIB));
+        issueCredential(tenant, second);
 
         move(tenant, PRO);
 
@@ -118,6 +153,7 @@ class PlanChangeTest extends PlanTest {
     @Test
     void downgradeReportsRealUseAndLowersOnlyUnusedRoom() {
         Tenant tenant = Tenant.signedUp(base, "shrinks");
+        issueCredential(tenant, tenant.account());
         move(tenant, PRO);
         String tiered = create(tenant, Map.of("tiers", Map.of("R3", Map.of("storage_bytes", 50 * GIB))));
         reserve(tenant, 9 * GIB);
@@ -160,6 +196,7 @@ class PlanChangeTest extends PlanTest {
     @Test
     void forcedDowngradeKeepsTheStreamsAndHoldsWhatTheyTake() {
         Tenant tenant = Tenant.signedUp(base, "forced");
+        issueCredential(tenant, tenant.account());
         move(tenant, PRO);
         String idle = create(tenant, storage(2 * GIB));
         reserve(tenant, 40 * GIB);
@@ -174,6 +211,7 @@ class PlanChangeTest extends PlanTest {
     @Test
     void accountThatWasDeletedOnTheLargerPlanCanBeRestoredOnTheSmaller() {
         Tenant tenant = Tenant.signedUp(base, "restores");
+        issueCredential(tenant, tenant.account());
         move(tenant, PRO);
         succeeded(tenant.api().delete(tenant.accountPath(), "If-Match", "*"));
         awaitUsed(tenant, "storage_bytes", 0);
@@ -236,6 +274,12 @@ class PlanChangeTest extends PlanTest {
 
     private static String create(Tenant tenant, Map<String, ?> limits) {
         return succeeded(createAccount(tenant, "second", limits)).text("id");
+    }
+
+    private static void issueCredential(Tenant tenant, String account) {
+        String path = "/v1/accounts/" + account;
+        await(() -> "synced".equals(tenant.api().get(path).text("sync.state")));
+        succeeded(tenant.api().post(path + "/credentials", Map.of("name", "app", "ttl", "1h"), "Idempotency-Key", account));
     }
 
     private static long value(Tenant tenant, String account, String pointer) {
