@@ -4433,7 +4433,7 @@ export interface paths {
         };
         /**
          * Estimate a month on each public plan
-         * @description For a whole month of steady use, before tax. A quantity that is left out is 0.
+         * @description For an average month of steady use, before tax. The quantities of the workloads and those that you give yourself are added up. Sizes may have units, such as `1.5 TB`.
          */
         get: operations["estimatePlans"];
         put?: never;
@@ -8333,6 +8333,27 @@ export interface components {
          * @enum {string}
          */
         ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "payment_required" | "payment_failed" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "sso_required" | "second_factor_required" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "deleted_recoverable" | "has_dependents" | "last_owner" | "secrets_undecided" | "deletion_protected" | "limit_below_usage" | "plan_limit_exceeded" | "plan_not_feasible" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "uri_too_long" | "headers_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "cyclic_import" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout";
+        /** @description The quantities that were priced, by the names of their parameters. */
+        EstimatedUse: {
+            /** Format: int64 */
+            egress_bytes: number;
+            /** Format: int64 */
+            ingress_bytes: number;
+            /** Format: int64 */
+            write_bytes: number;
+            /** Format: int64 */
+            protocol_bytes: number;
+            /** Format: int64 */
+            rest_bytes: number;
+            /** Format: int64 */
+            cross_region_bytes: number;
+            /** Format: int64 */
+            storage_bytes: number;
+            /** Format: int64 */
+            archive_bytes: number;
+            /** Format: int64 */
+            connections: number;
+        };
         /** @description A limit of the new plan that the organisation is over. */
         Excess: {
             limit: components["schemas"]["LimitName"];
@@ -10733,6 +10754,7 @@ export interface components {
         };
         PlanEstimateList: {
             data: components["schemas"]["PlanEstimate"][];
+            usage: components["schemas"]["EstimatedUse"];
         };
         PlanList: {
             data: components["schemas"]["Plan"][];
@@ -24288,6 +24310,8 @@ export interface operations {
     estimatePlans: {
         parameters: {
             query?: {
+                /** @description A steady flow of messages, such as `rate=200/s,size=1kB,readers=2,retention=7d`. Repeat the parameter for each flow. `rate` and `size` are required. `readers` is 1 by default. Without `retention`, no stream stores the messages. A stream also takes `replicas` (3 by default), `archive_after`, and `standbys`, its copies in other regions. */
+                workload?: string[];
                 /** @description ISO 4217 code; the default currency of the catalogue if left out. */
                 currency?: string;
                 /** @description Bytes delivered to clients in the month. */

@@ -4,41 +4,44 @@ import { asApiError } from '../api/error';
 import type { components } from '../api/schema';
 import { useQuery } from '../api/use-query';
 import { money } from '../lib/money';
-import { readCount } from '../lib/typed/count';
-import { allRead, andThen, problemsOf, value, valueOf, wrong } from '../lib/typed/reading';
-import { readSize } from '../lib/typed/size';
+import { allRead, problemOf, valueOf } from '../lib/typed/reading';
 import { useDebounced } from '../lib/use-debounced';
+import { Button } from '../ui/Button';
 import { ErrorLine } from '../ui/ErrorPanel';
-import { SelectField } from '../ui/FormFields';
-import { CountField, SizeField } from '../ui/TypedFields';
+import { CountField } from '../ui/TypedFields';
 import type { Plan } from './billing-types';
-import { meterName } from './model/meters';
+import { meterName, METERS } from './model/meters';
+import { EXAMPLE_WORKLOAD, MOST_WORKLOADS, readBoundedCount, readWorkload, type WorkloadForm } from './model/workloads';
 import { PlanTable } from './PlanTable';
+import { WorkloadFields } from './WorkloadFields';
 
-const EXAMPLE = { egress: '15 GB', ingress: '10 GB', stored: '4 GB', replicas: '3', archive: '', connections: '100' };
-const REPLICAS = ['1', '2', '3', '4', '5'].map((count) => ({ value: count, label: count }));
-const MAX_CONNECTIONS = 100_000_000;
+const EXAMPLE = { workloads: [{ id: 0, form: EXAMPLE_WORKLOAD }], connections: '100' };
 
-function readUse(form: typeof EXAMPLE) {
-  const read = {
-    egress: readSize(form.egress, 'GB'),
-    ingress: readSize(form.ingress, 'GB'),
-    stored: readSize(form.stored, 'GB'),
-    archive: readSize(form.archive, 'GB'),
-    connections: andThen(readCount(form.connections), (count) =>
-      count > MAX_CONNECTIONS ? wrong('At most 100 million.') : value(count),
-    ),
-  };
+const QUANTITIES = [
+  ['egress_bytes', 'egress'],
+  ['ingress_bytes', 'ingress'],
+  ['write_bytes', 'stream writes'],
+  ['protocol_bytes', 'protocol overhead'],
+  ['cross_region_bytes', 'cross-region traffic'],
+  ['storage_bytes', 'storage'],
+  ['archive_bytes', 'archive'],
+] as const;
+
+function readUse(use: typeof EXAMPLE) {
+  const workloads = new Map(use.workloads.map(({ id, form }) => [id, readWorkload(form)]));
+  const connections = readBoundedCount(use.connections);
   const query = {
-    egress_bytes: String(valueOf(read.egress) ?? 0),
-    ingress_bytes: String(valueOf(read.ingress) ?? 0),
-    // The estimate assumes that one stream stores each published message.
-    write_bytes: String(valueOf(read.ingress) ?? 0),
-    storage_bytes: String((valueOf(read.stored) ?? 0) * Number(form.replicas)),
-    archive_bytes: String(valueOf(read.archive) ?? 0),
-    connections: String(valueOf(read.connections) ?? 0),
+    workload: [...workloads.values()].map(({ parameter }) => parameter),
+    connections: String(valueOf(connections) ?? 0),
   };
-  return { query, complete: allRead(read), problems: problemsOf(read) };
+  const complete = allRead({ connections }) && [...workloads.values()].every((workload) => workload.complete);
+  return { query, complete, workloads, connections };
+}
+
+function usageText(usage: components['schemas']['EstimatedUse']): string {
+  return QUANTITIES.filter(([key]) => usage[key] > 0)
+    .map(([key, name]) => `${METERS.egress_bytes.rounded(BigInt(usage[key]))} of ${name}`)
+    .join(', ');
 }
 
 function Cost({ estimate: { lines, total, currency } }: { estimate: components['schemas']['PlanEstimate'] }) {
@@ -58,43 +61,62 @@ function Cost({ estimate: { lines, total, currency } }: { estimate: components['
   );
 }
 
-/** The comparison of plans, with what billing would charge on each for the use that is entered. */
+/** The comparison of plans, with what billing would charge on each for the workloads that are entered. */
 export function PriceEstimate({ plans, action }: { plans: readonly Plan[]; action: (plan: Plan) => ReactNode }) {
-  const [form, setForm] = useState(EXAMPLE);
-  const { query, complete, problems } = readUse(useDebounced(form, 300));
+  const [use, setUse] = useState(EXAMPLE);
+  const { query, complete, workloads, connections } = readUse(useDebounced(use, 300));
   const { data, error } = useQuery({
     queryKey: ['plan-estimates', complete && query],
-    queryFn: async () => body(await api.GET('/v1/plans/estimates', { params: { query } })).data,
+    queryFn: async () => body(await api.GET('/v1/plans/estimates', { params: { query } })),
     enabled: complete,
     meta: { billing: true },
     retry: false,
   });
-  const field = (name: keyof typeof EXAMPLE) => ({
-    value: form[name],
-    onChange: (text: string) => setForm({ ...form, [name]: text }),
-  });
+  const change = (id: number, form: WorkloadForm) =>
+    setUse({ ...use, workloads: use.workloads.map((one) => (one.id === id ? { id, form } : one)) });
+  const remove = (id: number) => setUse({ ...use, workloads: use.workloads.filter((one) => one.id !== id) });
+  const add = () => {
+    const id = Math.max(...use.workloads.map((one) => one.id)) + 1;
+    setUse({ ...use, workloads: [...use.workloads, { id, form: EXAMPLE_WORKLOAD }] });
+  };
   const cost = (plan: Plan) => {
-    const estimate = data?.find((entry) => entry.plan === plan.key);
+    const estimate = data?.data.find((entry) => entry.plan === plan.key);
     return estimate ? <Cost estimate={estimate} /> : '–';
   };
   return (
     <>
       <h2 className="h2">Estimate your month</h2>
-      <div className="estimate-fields">
-        <SizeField label="Egress per month" unit="GB" placeholder="0 GB" error={problems.egress} {...field('egress')} />
-        <SizeField
-          label="Published per month"
-          unit="GB"
-          placeholder="0 GB"
-          error={problems.ingress}
-          {...field('ingress')}
+      {use.workloads.map(({ id, form }, index) => (
+        <WorkloadFields
+          key={id}
+          name={`Workload ${index + 1}`}
+          form={form}
+          problems={workloads.get(id)?.problems ?? {}}
+          onChange={(next) => change(id, next)}
+          onRemove={use.workloads.length > 1 ? () => remove(id) : null}
         />
-        <SizeField label="Stored data" unit="GB" placeholder="0 GB" error={problems.stored} {...field('stored')} />
-        <SelectField label="Replicas" options={REPLICAS} {...field('replicas')} />
-        <SizeField label="Archived data" unit="GB" placeholder="0 GB" error={problems.archive} {...field('archive')} />
-        <CountField label="Connections" placeholder="0" error={problems.connections} {...field('connections')} />
+      ))}
+      <div>
+        <Button
+          blocked={use.workloads.length >= MOST_WORKLOADS ? `At most ${MOST_WORKLOADS} workloads.` : null}
+          onClick={add}
+        >
+          Add a workload
+        </Button>
+      </div>
+      <div className="estimate-fields">
+        <CountField
+          label="Connections"
+          placeholder="0"
+          error={problemOf(connections)}
+          value={use.connections}
+          onChange={(text) => setUse({ ...use, connections: text })}
+        />
       </div>
       {error ? <ErrorLine error={asApiError(error)} /> : null}
+      <p className="ink2 estimate-usage">
+        {data ? `A month comes to ${usageText(data.usage) || 'no traffic'}.` : null}
+      </p>
       <PlanTable plans={plans} action={action} estimate={cost} />
     </>
   );

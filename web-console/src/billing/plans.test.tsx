@@ -1,4 +1,4 @@
-import { fireEvent, screen } from '@testing-library/react';
+import { fireEvent, screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
 import { IDS } from '../../testing/ids';
@@ -38,19 +38,25 @@ it('offers a closed organisation no plan', async () => {
   expect(screen.queryByText(/^(Stay on|Change to)/)).toBeNull();
 });
 
-it('estimates with every replica, and shows no price for text that it cannot read', async () => {
+it('estimates from workloads, and shows no price for text that it cannot read', async () => {
   const { api } = renderApp('/prices');
   const line = { meter: 'storage_byte_seconds', amount: 230, over_limit: false };
   const data = [
     { plan: 'free', currency: 'USD', total: 0, lines: [{ ...line, over_limit: true }] },
     { plan: 'developer', currency: 'USD', total: 3130, lines: [line] },
   ];
-  api.amend('GET', /estimates$/, { data }, ({ query }) => query.storage_bytes === '31500000000');
-  const stored = await screen.findByLabelText('Stored data');
-  fireEvent.change(stored, { target: { value: '10,5 gb' } });
+  api.amend('GET', /estimates$/, { data }, ({ query }) => query.workload === 'rate=2000,size=1500,readers=2');
+  fireEvent.click(await screen.findByRole('button', { name: 'Add a workload' }));
+  const second = within(screen.getByRole('group', { name: 'Workload 2' }));
+  const size = second.getByLabelText('Message size');
+  fireEvent.change(second.getByLabelText('Messages a second'), { target: { value: '2k/s' } });
+  fireEvent.change(size, { target: { value: '1,5 kb' } });
+  fireEvent.change(second.getByLabelText('Kept for'), { target: { value: '' } });
   await screen.findByText('$31.30');
+  expect(second.queryByLabelText('Replicas')).toBeNull();
+  expect(screen.getByText(/10.69 GB of egress/)).toBeTruthy();
   expect(screen.getByText('Over the limit: storage')).toBeTruthy();
-  fireEvent.change(stored, { target: { value: 'plenty' } });
+  fireEvent.change(size, { target: { value: 'plenty' } });
   await screen.findByText(/plenty/);
   expect(screen.getAllByText('–')).toHaveLength(3);
 });

@@ -123,6 +123,17 @@ export const billingRoutes = [
     'GET /plans': () => ({ data: PLANS }),
     'GET /plans/estimates': () => ({
       data: PLANS.map(({ key, currency, price }) => ({ plan: key, currency, total: price, lines: [] })),
+      usage: {
+        egress_bytes: 10_695_960_000,
+        ingress_bytes: 5_308_560_000,
+        write_bytes: 5_413_680_000,
+        protocol_bytes: 1_461_168_000,
+        rest_bytes: 0,
+        cross_region_bytes: 0,
+        storage_bytes: 3_810_240_000,
+        archive_bytes: 0,
+        connections: 100,
+      },
     }),
   }),
   routes(ORG, {

@@ -96,11 +96,27 @@ PlanEstimate:
     total: {type: integer, description: The monthly fee and the lines. In the minor unit of the currency., format: int64}
     lines: {type: array, items: {$ref: '#/components/schemas/PlanEstimateLine'}}
 
+EstimatedUse:
+  type: object
+  description: The quantities that were priced, by the names of their parameters.
+  required: [egress_bytes, ingress_bytes, write_bytes, protocol_bytes, rest_bytes, cross_region_bytes, storage_bytes, archive_bytes, connections]
+  properties:
+    egress_bytes: {type: integer, format: int64}
+    ingress_bytes: {type: integer, format: int64}
+    write_bytes: {type: integer, format: int64}
+    protocol_bytes: {type: integer, format: int64}
+    rest_bytes: {type: integer, format: int64}
+    cross_region_bytes: {type: integer, format: int64}
+    storage_bytes: {type: integer, format: int64}
+    archive_bytes: {type: integer, format: int64}
+    connections: {type: integer, format: int64}
+
 PlanEstimateList:
   type: object
-  required: [data]
+  required: [data, usage]
   properties:
     data: {type: array, items: {$ref: '#/components/schemas/PlanEstimate'}}
+    usage: {$ref: '#/components/schemas/EstimatedUse'}
 
 Excess:
   type: object

@@ -260,7 +260,7 @@ class BillingApiTest extends ApiTest {
     }
 
     @Test
-    void anEstimateTakesOnlyPlainQuantities() {
+    void anEstimateTakesPlainQuantities() {
         Answer estimate = new ApiClient(base)
                 .get(
                         "/v1/plans/estimates?egress_bytes=1&storage_bytes=99999999999999999&archive_bytes=3&connections=999999999");
@@ -277,11 +277,30 @@ class BillingApiTest extends ApiTest {
                         "connections",
                         "999999999"));
         for (String wrong : List.of(
-                "egress_bytes=1GB", "storage_bytes=100000000000000000", "connections=1000000000", "streams=1")) {
+                "egress_bytes=much", "workload=rate=1", "workload=rate=999m,size=1TB", "storage_bytes=100000000000000000", "connections=1000000000", "streams=1")) {
             assertThat(new ApiClient(base).get("/v1/plans/estimates?" + wrong).status())
                     .as(wrong)
                     .isEqualTo(400);
         }
+    }
+
+    @Test
+    void anEstimateAddsUpWorkloadsAndQuantities() {
+        Answer estimate = new ApiClient(base)
+                .get("/v1/plans/estimates?workload=rate=1,size=1kB,readers=2&workload=rate=1,000/month, size=1 MB"
+                        + "&egress_bytes=1.5GB&connections=3,050");
+
+        assertThat(sent(estimate).query())
+                .containsEntry("ingress_bytes", "3628000000")
+                .containsEntry("egress_bytes", "7756000000")
+                .containsEntry("connections", "3050")
+                .containsOnlyKeys("ingress_bytes", "egress_bytes", "protocol_bytes", "connections");
+        assertThat(estimate.body().at("/usage/protocol_bytes").asText())
+                .isEqualTo(sent(estimate).query().get("protocol_bytes"));
+        assertThat(new ApiClient(base)
+                        .get("/v1/plans/estimates?workload=rate=1,size=1&workload=rate=1,size=big")
+                        .text("invalid_parameters.0.reason"))
+                .startsWith("number 2: size: \"big\" is not a size");
     }
 
     @Test

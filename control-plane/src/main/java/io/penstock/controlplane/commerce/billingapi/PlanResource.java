@@ -1,5 +1,7 @@
 package io.penstock.controlplane.commerce.billingapi;
 
+import jakarta.ws.rs.QueryParam;
+import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -44,7 +46,8 @@ public class PlanResource {
     @Endpoint(
             id = "estimatePlans",
             summary = "Estimate a month on each public plan",
-            description = "For a whole month of steady use, before tax. A quantity that is left out is 0.")
+            description = "For an average month of steady use, before tax. The quantities of the workloads and those that you give "
+                    + "yourself are added up. Sizes may have units, such as `1.5 TB`.")
     @Param(
             name = "currency",
             doc = @Doc(value = "ISO 4217 code; the default currency of the catalogue if left out.", maxLength = 3))
@@ -58,17 +61,20 @@ public class PlanResource {
     @Param(name = "archive_bytes", doc = @Doc("Archived bytes, counted once."))
     @Param(name = "connections", doc = @Doc("Clients connected at once."))
     @Returns(schema = "PlanEstimateList")
-    public Map<String, JsonNode> estimates(@Context UriInfo uri) {
-        Query use = new Query(uri)
-                .bytes("egress_bytes")
-                .bytes("ingress_bytes")
-                .bytes("write_bytes")
-                .bytes("protocol_bytes")
-                .bytes("rest_bytes")
-                .bytes("cross_region_bytes")
-                .bytes("storage_bytes")
-                .bytes("archive_bytes")
-                .count("connections");
-        return forwarding.plans("/plans/estimates", "anonymous", use);
+    public Map<String, Object> estimates(
+            @Context UriInfo uri,
+            @QueryParam(MonthlyUse.WORKLOAD)
+            @Doc(value = "A steady flow of messages, such as `" + WorkloadText.EXAMPLE + "`. Repeat the parameter for each flow. "
+                    + "`rate` and `size` are required. `readers` is 1 by default. Without `retention`, no stream stores the messages. "
+                    + "A stream also takes `replicas` (3 by default), `archive_after`, and `standbys`, its copies in other regions.", maxItems = MonthlyUse.MAX_WORKLOADS)
+            List<String> workloads) {
+        Query query = new Query(uri);
+        Map<String, Long> use = MonthlyUse.read(query, workloads);
+        use.forEach((name, amount) -> {
+            if (amount > 0) {
+                query.put(name, amount);
+            }
+        });
+        return Map.of("data", forwarding.plans("/plans/estimates", "anonymous", query).get("data"), "usage", use);
     }
 }

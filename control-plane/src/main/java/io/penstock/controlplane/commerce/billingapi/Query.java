@@ -53,13 +53,6 @@ public final class Query {
                 value -> Optional.of(value).filter(digits -> digits.matches("[0-9]{1,17}")));
     }
 
-    public Query count(String name) {
-        return take(
-                name,
-                "must be a whole number, at most 9 digits without separators",
-                value -> Optional.of(value).filter(digits -> digits.matches("[0-9]{1,9}")));
-    }
-
     public Query text(String name) {
         return take(
                 name,
@@ -67,6 +60,28 @@ public final class Query {
                 value -> Optional.of(value)
                         .filter(text -> text.length() <= MAX_TEXT_CHARACTERS)
                         .filter(text -> text.chars().noneMatch(Character::isISOControl)));
+    }
+
+    /** Admits a parameter that the caller reads itself, and returns its values. Billing does not get it. */
+    List<String> texts(String name) {
+        return texts(name, given.getOrDefault(name, List.of()), 1);
+    }
+
+    /** The same for a parameter that may be repeated, with {@code all} its values. */
+    List<String> texts(String name, List<String> all, int most) {
+        known.add(name);
+        if (all.size() > most) {
+            throw ProblemException.invalidQuery(name, most == 1 ? "may be given only once" : "may be given at most " + most + " times");
+        }
+        if (all.stream().anyMatch(text -> text.length() > MAX_TEXT_CHARACTERS)) {
+            throw ProblemException.invalidQuery(name, "must have at most " + MAX_TEXT_CHARACTERS + " characters");
+        }
+        return all.stream().filter(text -> !text.isBlank()).toList();
+    }
+
+    /** Gives billing a value that the caller has derived. */
+    void put(String name, long value) {
+        checked.put(name, Long.toString(value));
     }
 
     /** Refuses the request unless a parameter that was declared before is there. */
