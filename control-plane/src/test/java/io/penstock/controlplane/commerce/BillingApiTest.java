@@ -277,7 +277,12 @@ class BillingApiTest extends ApiTest {
                         "connections",
                         "999999999"));
         for (String wrong : List.of(
-                "egress_bytes=much", "workload=rate=1", "workload=rate=999m,size=1TB", "storage_bytes=100000000000000000", "connections=1000000000", "streams=1")) {
+                "egress_bytes=much",
+                "workload=rate=1",
+                "workload=rate=999m,size=1TB",
+                "storage_bytes=100000000000000000",
+                "connections=1000000000",
+                "streams=1")) {
             assertThat(new ApiClient(base).get("/v1/plans/estimates?" + wrong).status())
                     .as(wrong)
                     .isEqualTo(400);

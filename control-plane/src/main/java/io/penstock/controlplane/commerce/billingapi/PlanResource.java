@@ -1,7 +1,5 @@
 package io.penstock.controlplane.commerce.billingapi;
 
-import jakarta.ws.rs.QueryParam;
-import java.util.List;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -13,8 +11,10 @@ import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
 import java.util.Map;
 
 /** The public plans. */
@@ -46,8 +46,9 @@ public class PlanResource {
     @Endpoint(
             id = "estimatePlans",
             summary = "Estimate a month on each public plan",
-            description = "For an average month of steady use, before tax. The quantities of the workloads and those that you give "
-                    + "yourself are added up. Sizes may have units, such as `1.5 TB`.")
+            description =
+                    "For an average month of steady use, before tax. The quantities of the workloads and those that you give "
+                            + "yourself are added up. Sizes may have units, such as `1.5 TB`.")
     @Param(
             name = "currency",
             doc = @Doc(value = "ISO 4217 code; the default currency of the catalogue if left out.", maxLength = 3))
@@ -64,10 +65,14 @@ public class PlanResource {
     public Map<String, Object> estimates(
             @Context UriInfo uri,
             @QueryParam(MonthlyUse.WORKLOAD)
-            @Doc(value = "A steady flow of messages, such as `" + WorkloadText.EXAMPLE + "`. Repeat the parameter for each flow. "
-                    + "`rate` and `size` are required. `readers` is 1 by default. Without `retention`, no stream stores the messages. "
-                    + "A stream also takes `replicas` (3 by default), `archive_after`, and `standbys`, its copies in other regions.", maxItems = MonthlyUse.MAX_WORKLOADS)
-            List<String> workloads) {
+                    @Doc(
+                            value =
+                                    "A steady flow of messages, such as `" + WorkloadText.EXAMPLE
+                                            + "`. Repeat the parameter for each flow. "
+                                            + "`rate` and `size` are required. `readers` is 1 by default. Without `retention`, no stream stores the messages. "
+                                            + "A stream also takes `replicas` (3 by default), `archive_after`, and `standbys`, its copies in other regions.",
+                            maxItems = MonthlyUse.MAX_WORKLOADS)
+                    List<String> workloads) {
         Query query = new Query(uri);
         Map<String, Long> use = MonthlyUse.read(query, workloads);
         use.forEach((name, amount) -> {
@@ -75,6 +80,7 @@ public class PlanResource {
                 query.put(name, amount);
             }
         });
-        return Map.of("data", forwarding.plans("/plans/estimates", "anonymous", query).get("data"), "usage", use);
+        return Map.of(
+                "data", forwarding.plans("/plans/estimates", "anonymous", query).get("data"), "usage", use);
     }
 }

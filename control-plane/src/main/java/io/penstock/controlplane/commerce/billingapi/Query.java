@@ -71,7 +71,8 @@ public final class Query {
     List<String> texts(String name, List<String> all, int most) {
         known.add(name);
         if (all.size() > most) {
-            throw ProblemException.invalidQuery(name, most == 1 ? "may be given only once" : "may be given at most " + most + " times");
+            throw ProblemException.invalidQuery(
+                    name, most == 1 ? "may be given only once" : "may be given at most " + most + " times");
         }
         if (all.stream().anyMatch(text -> text.length() > MAX_TEXT_CHARACTERS)) {
             throw ProblemException.invalidQuery(name, "must have at most " + MAX_TEXT_CHARACTERS + " characters");

@@ -14,7 +14,8 @@ import java.util.Map;
  * @param archiveAfter when a message moves to the archive; null for never
  * @param standbys the copies of the stream in other regions
  */
-record Workload(double rate, long size, long readers, Duration retention, long replicas, Duration archiveAfter, long standbys) {
+record Workload(
+        double rate, long size, long readers, Duration retention, long replicas, Duration archiveAfter, long standbys) {
     /** The average month. */
     static final Duration MONTH = Duration.ofHours(730);
 
@@ -74,7 +75,9 @@ record Workload(double rate, long size, long readers, Duration retention, long r
         Duration local = archiveAfter == null || archiveAfter.compareTo(retention) > 0 ? retention : archiveAfter;
         use.put(Quantity.INGRESS_BYTES, messages * (size + readers * ACK_BYTES));
         use.put(Quantity.EGRESS_BYTES, messages * ((double) readers * size + PUBLISH_ACK_BYTES));
-        use.put(Quantity.PROTOCOL_BYTES, messages * (LINE_BYTES + INBOX_BYTES + readers * (LINE_BYTES + SUBJECT_BYTES + ACK_SUBJECT_BYTES)));
+        use.put(
+                Quantity.PROTOCOL_BYTES,
+                messages * (LINE_BYTES + INBOX_BYTES + readers * (LINE_BYTES + SUBJECT_BYTES + ACK_SUBJECT_BYTES)));
         use.put(Quantity.WRITE_BYTES, messages * (size + SUBJECT_BYTES + RECORD_BYTES) * copies);
         use.put(Quantity.CROSS_REGION_BYTES, messages * size * standbys);
         use.put(Quantity.STORAGE_BYTES, storedPerSecond * local.toSeconds() * replicas);

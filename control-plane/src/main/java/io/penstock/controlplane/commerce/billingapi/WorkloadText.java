@@ -24,11 +24,13 @@ final class WorkloadText {
     private static final int DEFAULT_REPLICAS = 3;
 
     /** A value may contain commas and spaces, so a field ends only before the next name. */
-    private static final Pattern FIELD = Pattern.compile("([a-z_]+)\\h*[=:]\\h*(.*?)(?:[,;\\h]+(?=[a-z_]+\\h*[=:])|[,;\\h]*$)");
+    private static final Pattern FIELD =
+            Pattern.compile("([a-z_]+)\\h*[=:]\\h*(.*?)(?:[,;\\h]+(?=[a-z_]+\\h*[=:])|[,;\\h]*$)");
 
     private static final Pattern GROUPED = Pattern.compile("[1-9]\\d{0,2}([,_' ])\\d{3}(?:\\1\\d{3})*(?!\\d)");
     private static final Pattern NUMBER = Pattern.compile("(\\d+(?:\\.\\d+|,\\d{1,2})?)\\h*(k|m|million)?");
-    private static final Pattern RATE = Pattern.compile("(.+?)(?:\\h*(?:msgs?|messages?))?(?:\\h*(?:/|\\bper |\\ban? )\\h*(.+))?");
+    private static final Pattern RATE =
+            Pattern.compile("(.+?)(?:\\h*(?:msgs?|messages?))?(?:\\h*(?:/|\\bper |\\ban? )\\h*(.+))?");
     private static final Pattern TIME = Pattern.compile("(\\d[\\d.,]*)?\\h*([a-z]+)");
 
     private WorkloadText() {}
@@ -42,7 +44,8 @@ final class WorkloadText {
         }
         for (String name : List.of("replicas", "archive_after", "standbys")) {
             if (fields.containsKey(name) && !fields.containsKey("retention")) {
-                throw new IllegalArgumentException(name + " needs a retention, since no stream stores the messages without one");
+                throw new IllegalArgumentException(
+                        name + " needs a retention, since no stream stores the messages without one");
             }
         }
         return new Workload(
@@ -146,7 +149,8 @@ final class WorkloadText {
             throw new IllegalArgumentException("\"" + text + "\" is not a number such as 2500, 2,500 or 10k");
         }
         if (number.group(2) == null && number.group(1).matches("[1-9]\\d{0,2}\\.\\d{3}")) {
-            throw new IllegalArgumentException("the point in \"" + text + "\" may separate thousands; leave it out, or add a fourth decimal");
+            throw new IllegalArgumentException(
+                    "the point in \"" + text + "\" may separate thousands; leave it out, or add a fourth decimal");
         }
         int zeros = number.group(2) == null ? 0 : number.group(2).equals("k") ? 3 : 6;
         return new BigDecimal(number.group(1).replace(',', '.')).movePointRight(zeros);

@@ -1,6 +1,5 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
-import java.util.Set;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
@@ -34,6 +33,7 @@ import jakarta.persistence.LockModeType;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -235,7 +235,8 @@ public class PlanFitting implements DueHandler {
     private List<Drafted> drafts(Scope scope, Map<String, AccountUse.Use> measured) {
         Set<String> inUse = used.of(scope);
         return accounts.list("orgId = ?1 and state <> 'deleting' order by id", scope.orgId()).stream()
-                .map(row -> new Drafted(row, draft(row, inUse.contains(row.id), measured.getOrDefault(row.id, AccountUse.Use.NONE))))
+                .map(row -> new Drafted(
+                        row, draft(row, inUse.contains(row.id), measured.getOrDefault(row.id, AccountUse.Use.NONE))))
                 .toList();
     }
 

@@ -10,7 +10,9 @@ public record DefaultLimits(Room room, String accountId, long maxPayloadBytes) {
 
     /** What a new account takes of a pool that has enough room. */
     static long usual(Limit limit) {
-        return limit == Limit.ARCHIVE_BYTES ? USUAL_ARCHIVE_BYTES : AccountShare.of(AccountLimits.initial()).get(limit);
+        return limit == Limit.ARCHIVE_BYTES
+                ? USUAL_ARCHIVE_BYTES
+                : AccountShare.of(AccountLimits.initial()).get(limit);
     }
 
     public AccountLimits account() {

@@ -51,7 +51,8 @@ public final class LimitsDraft {
     private final List<Slot> slots = new ArrayList<>();
 
     /** @param used whether the account has streams, or clients can connect to it */
-    public LimitsDraft(AccountLimits before, Set<Limit> chosen, boolean used, AccountUse.Use use, long imports, long exports) {
+    public LimitsDraft(
+            AccountLimits before, Set<Limit> chosen, boolean used, AccountUse.Use use, long imports, long exports) {
         this.before = before;
         this.used = used;
         this.inUse = AccountShare.inUse(use)

@@ -62,7 +62,8 @@ public final class Resizing {
         }
         for (Slot slot : used) {
             long most = Amounts.sum(slot.amount, rest / used.size());
-            long share = unlimited ? 0 : rounded(limit, Amounts.sum(slot.amount, Math.min(room / 2, rest) / used.size()));
+            long share =
+                    unlimited ? 0 : rounded(limit, Amounts.sum(slot.amount, Math.min(room / 2, rest) / used.size()));
             slot.amount = Math.max(slot.amount, Math.max(share, Math.min(least, most)));
         }
     }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.nats.client.Subscription;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.Subscription;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import io.penstock.controlplane.commerce.billingapi.Workload.Quantity;
@@ -90,7 +90,9 @@ class WorkloadMeteringTest {
         SoftAssertions.assertSoftly(softly -> METERS.forEach((quantity, meter) -> {
             softly.assertThat(derived.getOrDefault(quantity, 0.0))
                     .as(meter)
-                    .isCloseTo(metered.path(meter).asDouble(), withinPercentage(quantity == Quantity.PROTOCOL_BYTES ? 5 : 1));
+                    .isCloseTo(
+                            metered.path(meter).asDouble(),
+                            withinPercentage(quantity == Quantity.PROTOCOL_BYTES ? 5 : 1));
         }));
     }
 
@@ -107,10 +109,16 @@ class WorkloadMeteringTest {
         } else {
             // The stream has the sequences of one that has run for a while.
             client.jetStreamManagement()
-                    .addStream(StreamConfiguration.builder().name("ORDERS").subjects("orders.>").firstSequence(50_000_000).build());
+                    .addStream(StreamConfiguration.builder()
+                            .name("ORDERS")
+                            .subjects("orders.>")
+                            .firstSequence(50_000_000)
+                            .build());
             for (int i = 0; i < workload.readers(); i++) {
                 client.getStreamContext("ORDERS")
-                        .createOrUpdateConsumer(ConsumerConfiguration.builder().durable("invoices-" + i).build())
+                        .createOrUpdateConsumer(ConsumerConfiguration.builder()
+                                .durable("invoices-" + i)
+                                .build())
                         .consume(message -> {
                             message.ack();
                             read.countDown();
@@ -130,8 +138,11 @@ class WorkloadMeteringTest {
     /** The account's next line with this many connections. */
     private static JsonNode nextLine(Subscription reports, String account, int connections) throws Exception {
         while (true) {
-            for (JsonNode line : new ObjectMapper().readTree(reports.nextMessage(PATIENCE).getData()).path("accounts")) {
-                if (line.path("account").asText().equals(account) && line.path("connections").asInt() == connections) {
+            for (JsonNode line : new ObjectMapper()
+                    .readTree(reports.nextMessage(PATIENCE).getData())
+                    .path("accounts")) {
+                if (line.path("account").asText().equals(account)
+                        && line.path("connections").asInt() == connections) {
                     return line;
                 }
             }

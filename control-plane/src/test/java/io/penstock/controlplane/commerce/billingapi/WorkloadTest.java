@@ -12,14 +12,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class WorkloadTest {
     @ParameterizedTest
-    @ValueSource(strings = {
-        "rate=2000,size=1500,readers=1,retention=168h,replicas=3",
-        " Rate = 2,000/s, Size = 1,5 KB, Retention = 7 Days ",
-        "rate: 2k msgs per second; size: 1,500 bytes; retention: 1 week;",
-        "retention=7d rate=120 000 a minute size=1.5kB",
-        "rate=7.2M/h,size=1500B,retention=6d 24h",
-        "rate=172,800,000 messages/day,size=1.5k,retention=1w"
-    })
+    @ValueSource(
+            strings = {
+                "rate=2000,size=1500,readers=1,retention=168h,replicas=3",
+                " Rate = 2,000/s, Size = 1,5 KB, Retention = 7 Days ",
+                "rate: 2k msgs per second; size: 1,500 bytes; retention: 1 week;",
+                "retention=7d rate=120 000 a minute size=1.5kB",
+                "rate=7.2M/h,size=1500B,retention=6d 24h",
+                "rate=172,800,000 messages/day,size=1.5k,retention=1w"
+            })
     void readsWhatPeopleType(String text) {
         assertThat(WorkloadText.read(text)).isEqualTo(new Workload(2_000, 1_500, 1, Duration.ofDays(7), 3, null, 0));
     }
@@ -42,7 +43,9 @@ class WorkloadTest {
             rate=1,size=1,retention=1d,replicas=6 | 1 to 5 replicas
             """)
     void namesWhatItCannotRead(String text, String reason) {
-        assertThatIllegalArgumentException().isThrownBy(() -> WorkloadText.read(text)).withMessageContaining(reason);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> WorkloadText.read(text))
+                .withMessageContaining(reason);
     }
 
     @Test

@@ -279,7 +279,8 @@ class PlanChangeTest extends PlanTest {
     private static void issueCredential(Tenant tenant, String account) {
         String path = "/v1/accounts/" + account;
         await(() -> "synced".equals(tenant.api().get(path).text("sync.state")));
-        succeeded(tenant.api().post(path + "/credentials", Map.of("name", "app", "ttl", "1h"), "Idempotency-Key", account));
+        succeeded(tenant.api()
+                .post(path + "/credentials", Map.of("name", "app", "ttl", "1h"), "Idempotency-Key", account));
     }
 
     private static long value(Tenant tenant, String account, String pointer) {

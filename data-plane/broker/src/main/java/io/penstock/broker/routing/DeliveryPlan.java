@@ -158,7 +158,10 @@ final class DeliveryPlan {
         if (match.isEmpty()) {
             return new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS, MoveMark.NONE);
         }
-        if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0]) && !ServiceTraffic.maySkip(bytes, offset, length, match.plain()[0])) {
+        if (match.plain().length == 1
+                && match.queues().length == 0
+                && takesAsItIs(account, match.plain()[0])
+                && !ServiceTraffic.maySkip(bytes, offset, length, match.plain()[0])) {
             SubscriptionEntry sub = match.plain()[0];
             Hop hop = hop(sub, sub.isAlias() ? new String(bytes, offset, length, StandardCharsets.ISO_8859_1) : null);
             // An answer on its way to an inbox: each has a subject of its own, so no cache spares this.

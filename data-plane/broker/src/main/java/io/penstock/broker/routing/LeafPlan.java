@@ -27,7 +27,8 @@ final class LeafPlan {
      * @param catchAll whether all its subscriptions begin with a wildcard
      * @param guard null unless all its subscriptions have one
      */
-    record Link(LeafEndpoint endpoint, Slice subject, byte[] cluster, boolean plain, boolean catchAll, InboxGuard guard) {
+    record Link(
+            LeafEndpoint endpoint, Slice subject, byte[] cluster, boolean plain, boolean catchAll, InboxGuard guard) {
         boolean admits(Envelope message) {
             if (catchAll && ServiceTraffic.isCall(message)) {
                 return false;
@@ -66,7 +67,14 @@ final class LeafPlan {
         Link link = links.get(index);
         InboxGuard guard = sub.guard() == null ? null : link.guard();
         links.set(
-                index, new Link(endpoint, link.subject(), link.cluster(), link.plain() || sub.queue() == null, link.catchAll() && sub.isCatchAll(), guard));
+                index,
+                new Link(
+                        endpoint,
+                        link.subject(),
+                        link.cluster(),
+                        link.plain() || sub.queue() == null,
+                        link.catchAll() && sub.isCatchAll(),
+                        guard));
         if (sub.queue() != null) {
             addMember(sub.queue(), new Member(~index, link.cluster(), sub.units()));
         }

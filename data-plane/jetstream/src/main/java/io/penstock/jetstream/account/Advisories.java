@@ -1,8 +1,8 @@
 package io.penstock.jetstream.account;
 
-import io.penstock.broker.Management;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.Management;
 import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;

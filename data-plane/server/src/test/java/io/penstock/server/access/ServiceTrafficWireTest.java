@@ -1,8 +1,5 @@
 package io.penstock.server.access;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import io.penstock.testkit.FreePorts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
@@ -18,6 +15,7 @@ import io.penstock.server.TestingIdentities;
 import io.penstock.server.TestingNodeProcess;
 import io.penstock.server.TestingProcessCluster;
 import io.penstock.server.TestingUsage;
+import io.penstock.testkit.FreePorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A tenant's subscriber of everything receives, and so pays for, nothing that the service sends for its own work. */
 @Tag("wire")
@@ -58,7 +58,8 @@ class ServiceTrafficWireTest {
                 authorization { timeout: 10 }
                 leafnodes { listen: "127.0.0.1:%d", authorization { timeout: 10 } }
                 jetstream { store_dir: "%s" }
-                %s""".formatted(LEAF_PORT, directory.resolve("store"), identities.configuration(directory.resolve("claims"))));
+                %s""".formatted(
+                        LEAF_PORT, directory.resolve("store"), identities.configuration(directory.resolve("claims"))));
         node = TestingNodeProcess.start(directory, "-c", file.toString());
         try (Connection system = connect("sys", "_INBOX.")) {
             call(system, "$SYS.REQ.CLAIMS.UPDATE", claims);
@@ -119,7 +120,8 @@ class ServiceTrafficWireTest {
     void hearsOfANewMirrorButNotItsCopying() throws Exception {
         assertThat(heardOn(">", () -> mirror("M")))
                 .containsKey("$JS.EVENT.ADVISORY.STREAM.CREATED.M")
-                .allSatisfy((subject, _) -> assertThat(subject).matches("\\$JS.EVENT.ADVISORY.(STREAM|CONSUMER).CREATED..*"));
+                .allSatisfy((subject, _) ->
+                        assertThat(subject).matches("\\$JS.EVENT.ADVISORY.(STREAM|CONSUMER).CREATED..*"));
     }
 
     @Test
@@ -129,17 +131,23 @@ class ServiceTrafficWireTest {
 
     @Test
     void anEdgeSiteWithASubscriberOfEverythingGetsNoCopies(@TempDir Path directory) throws Exception {
-        Path file = Files.writeString(directory.resolve("edge.conf"), """
+        Path file = Files.writeString(
+                directory.resolve("edge.conf"), """
                 listen: "127.0.0.1:-1"
                 authorization { timeout: 10 }
                 leafnodes { remotes: [{url: "nats://127.0.0.1:%d", credentials: "%s"}] }
                 """.formatted(LEAF_PORT, identities.credentials("a")));
         try (TestingNodeProcess edge = TestingNodeProcess.start(directory, "-c", file.toString());
-                Connection site = Nats.connect(new Options.Builder().server("nats://127.0.0.1:" + edge.port("nats")).connectionTimeout(PATIENCE).build())) {
+                Connection site = Nats.connect(new Options.Builder()
+                        .server("nats://127.0.0.1:" + edge.port("nats"))
+                        .connectionTimeout(PATIENCE)
+                        .build())) {
             Map<String, Long> heard = heardOn(site, ">", () -> {
-                site.createDispatcher(ping -> site.publish(ping.getReplyTo(), null)).subscribe("linked");
+                site.createDispatcher(ping -> site.publish(ping.getReplyTo(), null))
+                        .subscribe("linked");
                 try (Connection tenant = connect("a", "_INBOX.")) {
-                    TestingUsage.eventually(() -> assertThat(tenant.request("linked", null, Duration.ofSeconds(1))).isNotNull());
+                    TestingUsage.eventually(() -> assertThat(tenant.request("linked", null, Duration.ofSeconds(1)))
+                            .isNotNull());
                 }
                 mirror("E");
             });

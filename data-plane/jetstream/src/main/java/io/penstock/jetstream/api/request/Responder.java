@@ -1,7 +1,7 @@
 package io.penstock.jetstream.api.request;
 
-import io.penstock.broker.ConnectionKind;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.state.ApplyResult;
