@@ -56,7 +56,7 @@ class ServiceTrafficWireTest {
         Path file = Files.writeString(directory.resolve("node.conf"), """
                 listen: "127.0.0.1:-1"
                 authorization { timeout: 10 }
-                leafnodes { listen: "127.0.0.1:%d", authorization { timeout: 10 } }
+                leafnodes { listen: "127.0.0.1:%d", authorization { timeout: 60 } }
                 jetstream { store_dir: "%s" }
                 %s""".formatted(
                         LEAF_PORT, directory.resolve("store"), identities.configuration(directory.resolve("claims"))));
