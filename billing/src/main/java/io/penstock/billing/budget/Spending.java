@@ -2,6 +2,7 @@ package io.penstock.billing.budget;
 
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.money.Shares;
+import io.penstock.billing.rating.Interval;
 import io.penstock.billing.subscription.Estimate;
 import io.penstock.billing.subscription.FirstPayment;
 import io.penstock.billing.usage.Meter;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -114,10 +116,21 @@ final class Spending {
         return projectId == null ? of.total() : shares(of, _ -> true).getOrDefault(projectId, 0L);
     }
 
+    /** Use on a free plan or in a trial causes no charge, so it gives a project no share of one. */
+    private Map<String, Usage> readProjects() {
+        Map<String, Usage> read = new TreeMap<>();
+        for (Interval span : estimate.paid().isEmpty() ? List.of(Interval.of(period())) : estimate.paid()) {
+            totals.byProject(orgId, span.from(), span.to())
+                    .forEach((id, used) -> read.merge(
+                            id, used, (a, b) -> a.plus(b).withConnections(a.connections() + b.connections())));
+        }
+        return read;
+    }
+
     /** Divides each meter's charge in proportion to the projects' use of that meter. */
     private Map<String, Long> shares(Estimate of, Predicate<Estimate.Meter> counted) {
         if (projects == null) {
-            projects = totals.byProject(orgId, period().start(), period().end());
+            projects = readProjects();
         }
         List<String> ids = List.copyOf(projects.keySet());
         Map<String, Long> shares = new LinkedHashMap<>();

@@ -3,6 +3,7 @@ package io.penstock.billing.subscription;
 import io.penstock.billing.catalog.MeterTerms;
 import io.penstock.billing.catalog.PricedMeter;
 import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.rating.Interval;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * What a month has cost so far, before tax and credit: its whole fee and its usage. Amounts are in minor units.
  *
  * @param caps the allowances at which the present plan, or its trial, restricts the organisation
+ * @param paid the month's times on plans that can charge
  */
 public record Estimate(
         BillingPeriod period,
@@ -21,6 +23,7 @@ public record Estimate(
         List<Line> lines,
         List<Meter> meters,
         List<Cap> caps,
+        List<Interval> paid,
         Instant nextInvoiceAt) {
 
     /** {@code meter} is null for a fee. */
@@ -58,7 +61,7 @@ public record Estimate(
 
     public Estimate withMoreCaps(List<Cap> more) {
         List<Cap> all = Stream.concat(caps.stream(), more.stream()).toList();
-        return new Estimate(period, currency, lines, meters, all, nextInvoiceAt);
+        return new Estimate(period, currency, lines, meters, all, paid, nextInvoiceAt);
     }
 
     /** Whether an allowance is used up that stops publishing. */

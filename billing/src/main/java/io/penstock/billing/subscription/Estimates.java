@@ -68,6 +68,11 @@ public class Estimates {
                             .map(meter -> meter(meter, rated, present))
                             .toList(),
                     caps(rated, present),
+                    timeline.phases().stream()
+                            .filter(Phase::chargeable)
+                            .map(phase -> phase.within(period))
+                            .filter(span -> span.seconds() > 0)
+                            .toList(),
                     nextInvoiceAt);
         };
     }

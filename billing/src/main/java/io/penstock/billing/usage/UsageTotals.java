@@ -87,18 +87,11 @@ public class UsageTotals {
                             cutOff)
                     .orElseThrow();
         }
-        if (from.isBefore(firstWhole)) {
-            total = total.plus(partOfHour(orgId, from.truncatedTo(HOURS), from, to, cutOff));
-        }
-        if (lastPart.isBefore(to) && !lastPart.isBefore(firstWhole)) {
-            total = total.plus(partOfHour(orgId, lastPart, from, to, cutOff));
+        for (Instant hour : partialHours(from, to)) {
+            total = partOfHour(orgId, hour, "account_id", from, to, cutOff).values().stream()
+                    .reduce(total, Usage::plus);
         }
         return total.connections() == 0 ? total : total.withConnections(percentile(orgId, from, to, cutOff));
-    }
-
-    private Usage partOfHour(String orgId, Instant hour, Instant from, Instant to, Instant cutOff) {
-        return partOfHour(orgId, hour, "account_id", from, to, cutOff).values().stream()
-                .reduce(Usage.NONE, Usage::plus);
     }
 
     private Map<String, Usage> partOfHour(
@@ -164,10 +157,8 @@ public class UsageTotals {
             afterAccount = parts.group(2);
         }
         Map<Instant, DividedHour> edges = new HashMap<>();
-        Stream.of(from, to)
-                .filter(edge -> !edge.equals(ceiling(edge)))
-                .forEach(edge -> edges.computeIfAbsent(
-                        edge.truncatedTo(HOURS), hour -> DividedHour.read(sql, orgId, hour, "account_id", cutOff)));
+        partialHours(from, to)
+                .forEach(hour -> edges.put(hour, DividedHour.read(sql, orgId, hour, "account_id", cutOff)));
         return sql.list(
                 """
                 select h.*, (select name from account a where a.account_id = h.account_id collate "default") as name
@@ -192,7 +183,7 @@ public class UsageTotals {
                 limit);
     }
 
-    /** Usage by project id from {@code from} to a full hour. Connections are summed over the whole hours here. */
+    /** Usage by project id. Connections are summed over the whole hours here. */
     public Map<String, Usage> byProject(String orgId, Instant from, Instant to) {
         Map<String, Usage> projects = new TreeMap<>();
         sql.list(
@@ -201,11 +192,11 @@ public class UsageTotals {
                         row -> Map.entry(row.getString("project_id"), UsageColumns.read(row)),
                         orgId,
                         ceiling(from),
-                        to,
+                        to.truncatedTo(HOURS),
                         EVERYTHING)
                 .forEach(project -> projects.put(project.getKey(), project.getValue()));
-        if (from.isBefore(ceiling(from))) {
-            partOfHour(orgId, from.truncatedTo(HOURS), "project_id", from, to, EVERYTHING)
+        for (Instant hour : partialHours(from, to)) {
+            partOfHour(orgId, hour, "project_id", from, to, EVERYTHING)
                     .forEach((id, part) -> projects.merge(id, part.withConnections(0), Usage::plus));
         }
         return projects;
@@ -243,6 +234,15 @@ public class UsageTotals {
                                 Sql.instant(row, "updated_at")),
                         orgId)
                 .orElse(new Mark(0, BigInteger.ZERO, null));
+    }
+
+    /** The hours that a range covers only in part. */
+    private static List<Instant> partialHours(Instant from, Instant to) {
+        return Stream.of(from, to)
+                .filter(edge -> !edge.equals(ceiling(edge)))
+                .map(edge -> edge.truncatedTo(HOURS))
+                .distinct()
+                .toList();
     }
 
     private static Instant ceiling(Instant time) {

@@ -137,6 +137,28 @@ class FairChangeTest extends InvoicingTest {
     }
 
     @Test
+    void aProjectsTrafficOnFreeGivesItNoShareOfTheChargesNorOfItsBudget() {
+        Org org = customer(null, "US");
+        Org otherProject = new Org(org.id(), "proj_other", "acct_other", null);
+        Instant at = afterTenths(5).plusSeconds(900);
+        addEgress(org, at.minusSeconds(60), "50");
+        upgrade(org, "developer", at);
+        addEgress(otherProject, at, "150");
+        JsonNode budget = api().post(
+                        org.path("/budgets"),
+                        "{\"name\":\"Team\",\"amount\":100,\"action\":\"stop_all\",\"project_id\":\"%s\"}"
+                                .formatted(org.projectId()))
+                .expect(201);
+
+        assertThat(estimate(org).meters().getFirst().amount()).isPositive();
+        assertThat(api().get(org.path("/budgets/" + budget.path("id").asText()))
+                        .expect(200)
+                        .required("spent")
+                        .asLong())
+                .isZero();
+    }
+
+    @Test
     void aNewCapCountsItsWholeTimeAndNothingBefore() {
         String capped = plans.add(version(1, 5, "meters: { egress_bytes: { included: 10 GB, capped: true } }"));
         Org org = customer(null, "US");
