@@ -90,6 +90,15 @@ class CostTableTest extends PlanTest {
             }
         }
 
+        Contract.Operation any = of("transfers").stream()
+                .filter(one -> one.id().equals("getMessage"))
+                .findFirst()
+                .orElseThrow();
+        plans.change(tenant.org(), entitlement -> entitlement.put("free_plan", false));
+        restrict(tenant, "active", "none", "first_payment_due");
+        assertThat(call(tenant, any, Map.of("account", tenant.account())).text("detail"))
+                .contains("before a first payment", "Pay under Billing");
+
         // An account's export and import go on as the traffic of its clients, and end with that.
         restrict(tenant, "active", "stop_all", "allowance_used");
         for (Contract.Operation operation : of("transfers")) {
