@@ -36,10 +36,10 @@ export function FirstPaymentNote() {
         }
       >
         <p>
-          The caps and the default plan's byte rates end when {money(missing, summary.currency)} has arrived.{' '}
+          The caps, and lower byte rates than the plan's, end when {money(missing, summary.currency)} has arrived.{' '}
           {summary.balance_due >= missing
             ? 'Your open invoices cover that.'
-            : "Pay now invoices next month's fee, and charges your card if you have entered one."}
+            : "If you pay now, you get the invoice for next month's fee, and a card on file is charged."}
         </p>
         <ul className="small">
           {caps.map(({ meter, used, cap }) => (

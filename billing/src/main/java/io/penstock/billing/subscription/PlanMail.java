@@ -1,6 +1,9 @@
 package io.penstock.billing.subscription;
 
+import io.penstock.billing.catalog.MeterTerms;
 import io.penstock.billing.catalog.PlanVersion;
+import io.penstock.billing.catalog.PlanView;
+import io.penstock.billing.catalog.PricedMeter;
 import io.penstock.billing.customer.Customer;
 import io.penstock.billing.mail.Notices;
 import io.penstock.billing.money.Money;
@@ -10,6 +13,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Mails about changes of plan. A closed organisation gets none. */
 @Singleton
@@ -101,8 +105,41 @@ class PlanMail {
                         + " to version "
                         + to.version() + " of the " + to.name() + " plan.\nThe monthly fee is "
                         + Money.format(from.price(currency), currency) + " now and "
-                        + Money.format(to.price(currency), currency) + " then. Limits and usage prices may differ too."
-                        + "\nYou can choose another plan until then.");
+                        + Money.format(to.price(currency), currency) + " then. Limits may differ too."
+                        + changedMeters(from, to, currency) + "\nYou can choose another plan until then.");
+    }
+
+    /** A line for each meter whose allowance or prices differ. */
+    static String changedMeters(PlanVersion from, PlanVersion to, String currency) {
+        StringBuilder lines = new StringBuilder();
+        for (PricedMeter meter : PricedMeter.values()) {
+            String now = terms(meter, from.meters().get(meter), currency);
+            String then = terms(meter, to.meters().get(meter), currency);
+            if (!now.equals(then)) {
+                lines.append("\n" + meter.label() + ": " + then + " (now: " + now + ").");
+            }
+        }
+        return lines.toString();
+    }
+
+    private static String terms(PricedMeter meter, MeterTerms terms, String currency) {
+        if (terms == null || !(terms.priced() || terms.capped())) {
+            return "not charged";
+        }
+        String unit = " " + meter.unit();
+        if (terms.capped()) {
+            return "capped at " + PlanView.decimal(terms.included()) + unit;
+        }
+        String each = terms.packageSize() != null
+                ? " for each started " + PlanView.decimal(terms.packageSize())
+                : meter == PricedMeter.CONNECTIONS ? " each" : " per" + unit;
+        return PlanView.decimal(terms.included()) + unit + " included"
+                + terms.tiers().stream()
+                        .map(tier -> ", then " + Money.price(tier.unitPrices().get(currency), currency) + " " + currency
+                                + each
+                                + (tier.upTo() == null ? "" : " up to " + PlanView.decimal(tier.upTo()) + " more"))
+                        .collect(Collectors.joining())
+                + (terms.pricing() == MeterTerms.Pricing.VOLUME ? ", all at the tier reached" : "");
     }
 
     private void send(Customer customer, String key, String subject, String text) {

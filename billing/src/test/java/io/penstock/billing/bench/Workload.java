@@ -14,11 +14,18 @@ import java.util.stream.IntStream;
 record Workload(int accounts, BillingPeriod month) {
     /** Prices in cents. Egress stays inside the first tier. */
     private record Plan(
-            String key, int fee, int egressGb, int perGb, int storageGb, int perGbMonth, int connections, int per100) {}
+            String key,
+            int fee,
+            int egressGb,
+            String perGb,
+            int storageGb,
+            int perGbMonth,
+            int connections,
+            int per100) {}
 
     private static final List<Plan> PLANS = List.of(
-            new Plan("developer", 2900, 100, 9, 20, 20, 500, 500),
-            new Plan("pro", 19_900, 1000, 8, 200, 15, 2500, 400));
+            new Plan("developer", 2900, 100, "12", 20, 20, 500, 500),
+            new Plan("pro", 19_900, 1000, "11.5", 200, 15, 2500, 400));
 
     /** Ids have the length of real ones. */
     static String org(int i) {
@@ -67,7 +74,7 @@ record Workload(int accounts, BillingPeriod month) {
         long egress = gigabytes
                 .subtract(BigDecimal.valueOf(plan.egressGb()))
                 .max(BigDecimal.ZERO)
-                .multiply(BigDecimal.valueOf(plan.perGb()))
+                .multiply(new BigDecimal(plan.perGb()))
                 .setScale(0, RoundingMode.HALF_UP)
                 .longValueExact();
         long storage = Math.max(0L, 10 + i % 400 - plan.storageGb()) * plan.perGbMonth();
