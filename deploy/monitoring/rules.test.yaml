@@ -762,6 +762,17 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'penstock_billing_held{job="penstock-billing",instance="a"}', values: 0x10 1x9}
+    alert_rule_test:
+      - {alertname: PenstockBillingHeld, eval_time: 5m, exp_alerts: []}
+      - alertname: PenstockBillingHeld
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-billing}
+            exp_annotations: {summary: "Billing was restored and waits for staff to release it.", runbook: "docs/operations/runbooks.md#invoices"}
+
+  - interval: 1m
+    input_series:
       - {series: 'penstock_catalog_edit_refused{job="penstock-billing",instance="a"}', values: 0x10 1x9}
     alert_rule_test:
       - alertname: PenstockCatalogRefused

@@ -325,6 +325,12 @@ groups:
         annotations:
           summary: "Usage, invoices, payments and the ledger do not agree."
           runbook: docs/operations/runbooks.md#invoices
+      - alert: PenstockBillingHeld
+        expr: max by (job) (penstock_billing_held) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Billing was restored and waits for staff to release it."
+          runbook: docs/operations/runbooks.md#invoices
       - alert: PenstockCatalogRefused
         expr: penstock_catalog_edit_refused == 1
         for: 5m

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
+import { staffPage } from '../support/billing.ts';
 import { managedCallout, startService, tokenUser } from '../support/identities/callout.ts';
 import { expectEcho, logIn, PER_USER, registerKey, signedUser, untilSynced } from '../support/identities/signer.ts';
 import { tokenIssuer } from '../support/identities/token-issuer.ts';
@@ -56,6 +57,20 @@ test('a destroyed service is restored with its logins, credentials, messages and
   expect(await signIn(page, owner.who)).toBe(owner.account);
   expect(await contents(owner)).toEqual(before);
   expect(await owner.must('consumer', 'next', 'ORDERS', 'reader', '--raw')).toContain('second');
+});
+
+test('the restored billing is held until staff release it', async ({ browser }) => {
+  const staff = await staffPage(browser);
+  const hold = async (): Promise<unknown> => (await staff.request.get(`${addresses().api}/staff/billing-hold`)).json();
+  expect(await hold()).toMatchObject({ state: 'held' });
+
+  await staff.getByRole('button', { name: 'Release billing' }).click();
+  const dialog = staff.getByRole('dialog');
+  await dialog.getByLabel('Note').fill('No transfer came meanwhile');
+  await dialog.getByRole('button', { name: 'Release billing' }).click();
+
+  await expect.poll(hold, { timeout: 30_000 }).toMatchObject({ state: 'running' });
+  await staff.context().close();
 });
 
 test('the restored service keeps tenant-held keys, the auth callout and its sentinel', async () => {

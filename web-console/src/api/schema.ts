@@ -4824,6 +4824,43 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/staff/billing-hold": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read whether billing is held after a restore */
+        get: operations["getBillingHold"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/billing-hold/actions/release": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Release billing after a restore
+         * @description Billing first books the card charges that the backup lacks, and its state is `releasing` until then. Releasing it again changes nothing.
+         */
+        post: operations["releaseBillingHold"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/staff/books": {
         parameters: {
             query?: never;
@@ -4989,6 +5026,23 @@ export interface paths {
         };
         /** List the invoices and credit notes of all tenants, newest first */
         get: operations["listAllInvoices"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/pending-credits": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the grants, prepayments and overpayments that wait for approval, newest first */
+        get: operations["listPendingCredits"];
         put?: never;
         post?: never;
         delete?: never;
@@ -6718,6 +6772,21 @@ export interface components {
         BilledHourPage: {
             data: components["schemas"]["BilledHour"][];
             page: components["schemas"]["Page"];
+        };
+        BillingHold: {
+            /**
+             * @description Billing issues, charges and duns only while it is running.
+             * @enum {string}
+             */
+            state: "running" | "held" | "releasing";
+            /** Format: date-time */
+            held_at: string | null;
+            /** Format: date-time */
+            released_at: string | null;
+            /** @description Why the release has not ended yet. Billing keeps trying. */
+            problem: string | null;
+            /** @description Card charges of organisations that the backup lacks. */
+            unplaced_charges: string[];
         };
         /** @description Exists always and is empty at first. */
         BillingProfile: {
@@ -10645,6 +10714,17 @@ export interface components {
             /** Format: uint64 */
             lag?: string | null;
         };
+        PendingCredit: {
+            org_id: string;
+            tenant_name: string;
+            /** @description The id of the staff member, who cannot approve it. */
+            recorded_by: string;
+            credit: components["schemas"]["Credit"];
+        };
+        PendingCreditPage: {
+            data: components["schemas"]["PendingCredit"][];
+            page: components["schemas"]["Page"];
+        };
         /** @description Delivered and not acknowledged. */
         PendingMessage: {
             /** Format: uint64 */
@@ -13340,6 +13420,8 @@ export interface components {
         TenantInvoice: {
             org_id: string;
             invoice: components["schemas"]["InvoiceSummary"];
+            /** @description It is open and past its due date. */
+            overdue?: boolean;
         };
         TenantInvoicePage: {
             data: components["schemas"]["TenantInvoice"][];
@@ -25228,6 +25310,59 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    getBillingHold: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingHold"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    releaseBillingHold: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StaffNote"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingHold"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     getBooks: {
         parameters: {
             query?: {
@@ -25495,7 +25630,8 @@ export interface operations {
                 "page[after]"?: components["parameters"]["PageAfter"];
                 org_id?: string;
                 kind?: "invoice" | "credit_note";
-                status?: "open" | "paid" | "void";
+                /** @description `overdue` selects the open invoices that are past their due date. */
+                status?: "open" | "paid" | "void" | "overdue";
                 currency?: components["schemas"]["Currency"];
                 /** @description Issued at or after this time, or date in UTC. */
                 from?: string;
@@ -25516,6 +25652,31 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["TenantInvoicePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listPendingCredits: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PendingCreditPage"];
                 };
             };
             default: components["responses"]["Problem"];

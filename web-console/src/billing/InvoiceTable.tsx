@@ -4,26 +4,30 @@ import { dayText, periodText } from './model/calendar';
 import { money } from '../lib/money';
 import { StateMark } from '../ui/StateMark';
 
-/** `now` is billing's time; without it an open invoice is not called overdue. */
-export function InvoiceState({ invoice, now }: { invoice: InvoiceSummary; now?: string }) {
+/** Only billing's clock says what is overdue: as the time `now`, or as the ids in `overdue`. */
+interface Lateness {
+  now?: string;
+  overdue?: ReadonlySet<string>;
+}
+
+export function InvoiceState({ invoice, now, overdue }: { invoice: InvoiceSummary } & Lateness) {
   const { status, due_at: due } = invoice;
   if (invoice.kind === 'credit_note') return <StateMark state="held">Credit note</StateMark>;
   if (status === 'paid') return <StateMark state="steady">Paid</StateMark>;
   if (status === 'void') return <StateMark state="held">Void</StateMark>;
   if (status === 'uncollectible') return <StateMark state="fault">Uncollectible</StateMark>;
-  if (due && now && Date.parse(due) < Date.parse(now))
+  if (due && (overdue?.has(invoice.id) || (now && Date.parse(due) < Date.parse(now))))
     return <StateMark state="watch">Overdue since {dayText(due)}</StateMark>;
   return <StateMark state="stale">{due ? `Due ${dayText(due)}` : 'Open'}</StateMark>;
 }
 
-interface Props {
+interface Props extends Lateness {
   invoices: readonly InvoiceSummary[];
-  now?: string;
   name: (invoice: InvoiceSummary) => ReactNode;
   actions?: (invoice: InvoiceSummary) => ReactNode;
 }
 
-export function InvoiceTable({ invoices, now, name, actions }: Props) {
+export function InvoiceTable({ invoices, now, overdue, name, actions }: Props) {
   return (
     <table>
       <caption className="vh">Invoices, newest first</caption>
@@ -48,15 +52,20 @@ export function InvoiceTable({ invoices, now, name, actions }: Props) {
             <td>
               {name(invoice)}
               <div className="only-phone">
-                <InvoiceState invoice={invoice} now={now} />
+                <InvoiceState invoice={invoice} now={now} overdue={overdue} />
               </div>
             </td>
             <td className="ink2 from-wide">{dayText(invoice.issued_at)}</td>
             <td className="ink2 from-desk">{periodText(invoice.period_start, invoice.period_end)}</td>
             <td className="from-desk">
-              <InvoiceState invoice={invoice} now={now} />
+              <InvoiceState invoice={invoice} now={now} overdue={overdue} />
             </td>
-            <td className="num">{money(invoice.total, invoice.currency)}</td>
+            <td className="num">
+              {money(invoice.total, invoice.currency)}
+              {invoice.amount_due > 0 ? (
+                <div className="only-phone tiny bold">{money(invoice.amount_due, invoice.currency)} to pay</div>
+              ) : null}
+            </td>
             <td className={`num from-desk ${invoice.amount_due > 0 ? 'bold' : 'ink3'}`}>
               {money(invoice.amount_due, invoice.currency)}
             </td>

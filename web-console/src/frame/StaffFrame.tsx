@@ -9,6 +9,7 @@ import {
   IconServer2,
 } from '@tabler/icons-react';
 import { Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
 import { Brand } from '../ui/Page';
 import { Entrance, NoEntry } from './Entrance';
 import { Shell } from './Shell';
@@ -46,12 +47,18 @@ function StaffNav({ onGo }: { onGo?: () => void }) {
 }
 
 /** The frame of the staff area. The API checks the role on every call as well. */
-export function StaffFrame() {
+export function StaffFrame({ banner }: { banner: ReactNode }) {
   return (
     <Entrance>
       {(me) =>
         me.staff ? (
-          <Shell me={me} navLabel="Staff" nav={(onGo) => <StaffNav onGo={onGo} />} place={<li>Staff</li>} />
+          <Shell
+            me={me}
+            navLabel="Staff"
+            nav={(onGo) => <StaffNav onGo={onGo} />}
+            place={<li>Staff</li>}
+            banner={banner}
+          />
         ) : (
           <NoEntry title="This area is for staff">Your login does not have the staff role of this service.</NoEntry>
         )

@@ -108,7 +108,7 @@ export const orgRoutes = org.addChildren([
 const staff = createRoute({
   getParentRoute: () => root,
   path: '/staff',
-  component: lazyRouteComponent(() => import('../frame/StaffFrame'), 'StaffFrame'),
+  component: lazyRouteComponent(() => import('../staff/StaffArea'), 'StaffArea'),
 });
 
 const staffHome = createRoute({

@@ -9,6 +9,7 @@ import { BillingRead, MoreRows } from '../billing/parts';
 const VIEWS: Record<string, InvoiceFilter> = {
   'All documents': {},
   'Open invoices': { status: 'open' },
+  'Overdue invoices': { status: 'overdue' },
   'Paid invoices': { kind: 'invoice', status: 'paid' },
   'Void invoices': { status: 'void' },
   'Credit notes': { kind: 'credit_note' },
@@ -28,7 +29,8 @@ function Rows({ rows }: { rows: readonly TenantInvoice[] }) {
       <span className="tiny ink3">{customer.name}</span>
     </span>
   );
-  return <InvoiceTable invoices={rows.map((row) => row.invoice)} name={name} />;
+  const overdue = new Set(rows.filter((row) => row.overdue).map((row) => row.invoice.id));
+  return <InvoiceTable invoices={rows.map((row) => row.invoice)} overdue={overdue} name={name} />;
 }
 
 export function AllInvoicesPage() {

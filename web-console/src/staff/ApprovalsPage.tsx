@@ -10,8 +10,9 @@ import { ErrorLine } from '../ui/ErrorPanel';
 import { CheckField } from '../ui/FormFields';
 import { FormDialog } from '../ui/FormDialog';
 import { Listing } from '../ui/Listing';
-import { PageHead } from '../ui/Page';
+import { PageHead, Section } from '../ui/Page';
 import { type StaffRequest, useStaffRequests } from './api';
+import { PendingCredits } from './PendingCredits';
 import { REQUESTS } from './request-words';
 
 const title = ({ action, person_email: person, tenant_name: tenant }: StaffRequest) =>
@@ -116,39 +117,42 @@ export function ApprovalsPage() {
         title="Approvals"
         facts={<span>Actions that wait for a second staff member. A request expires after three days.</span>}
       />
-      <div className="toolbar">
-        <CheckField checked={all} onChange={setAll} text="Show ended requests too" />
-      </div>
-      {call.error ? <ErrorLine error={call.error} /> : null}
-      <Listing
-        query={query}
-        what="the requests"
-        columns={['Request', 'Decision']}
-        empty={<p className="ink2">Nothing waits for approval.</p>}
-      >
-        {(requests) => (
-          <table className="amounts">
-            <caption className="vh">Requests, newest first</caption>
-            <thead>
-              <tr>
-                <th>Request</th>
-                <th className="num">Decision</th>
-              </tr>
-            </thead>
-            <tbody>
-              {requests.map((request) => (
-                <tr key={request.id}>
-                  <td>
-                    <Summary request={request} />
-                  </td>
-                  <td className="num">{decision(request)}</td>
+      <PendingCredits />
+      <Section title="Requests">
+        <div className="toolbar">
+          <CheckField checked={all} onChange={setAll} text="Show ended requests too" />
+        </div>
+        {call.error ? <ErrorLine error={call.error} /> : null}
+        <Listing
+          query={query}
+          what="the requests"
+          columns={['Request', 'Decision']}
+          empty={<p className="ink2">No request waits for approval.</p>}
+        >
+          {(requests) => (
+            <table className="amounts">
+              <caption className="vh">Requests, newest first</caption>
+              <thead>
+                <tr>
+                  <th>Request</th>
+                  <th className="num">Decision</th>
                 </tr>
-              ))}
-            </tbody>
-          </table>
-        )}
-      </Listing>
-      <MoreRows query={query} what="requests" />
+              </thead>
+              <tbody>
+                {requests.map((request) => (
+                  <tr key={request.id}>
+                    <td>
+                      <Summary request={request} />
+                    </td>
+                    <td className="num">{decision(request)}</td>
+                  </tr>
+                ))}
+              </tbody>
+            </table>
+          )}
+        </Listing>
+        <MoreRows query={query} what="requests" />
+      </Section>
       {approving ? <ApproveDialog request={approving} onClose={() => setApproving(null)} /> : null}
     </div>
   );

@@ -7,6 +7,7 @@ import { Button } from '../ui/Button';
 import { Section } from '../ui/Page';
 import { MoneyField } from '../ui/TypedFields';
 import { InvoiceTable } from '../billing/InvoiceTable';
+import { useOverdue } from './books-api';
 import { StaffDialog } from './parts';
 import { TenantPayments } from './TenantPayments';
 import { useAmount } from './use-amount';
@@ -111,6 +112,7 @@ const ACTS = [
 
 export function TenantInvoices({ detail: { tenant, invoices, credits } }: { detail: TenantDetail }) {
   const [open, setOpen] = useState<{ Dialog: React.ComponentType<Props>; invoice: InvoiceSummary } | null>(null);
+  const overdue = useOverdue(tenant.id);
   const hasCredit = credits.some(({ state, remaining }) => state === 'granted' && remaining > 0);
   const actions = (invoice: InvoiceSummary) =>
     ACTS.filter(({ fits }) => invoice.kind === 'invoice' && fits(invoice, hasCredit)).map(({ label, Dialog }) => (
@@ -129,6 +131,7 @@ export function TenantInvoices({ detail: { tenant, invoices, credits } }: { deta
         {invoices.length ? (
           <InvoiceTable
             invoices={invoices}
+            overdue={overdue}
             name={({ id, number }) => (
               <Link
                 className="mono"

@@ -3,6 +3,7 @@ import { api, body } from '../api/client';
 import type { components, operations } from '../api/schema';
 
 export type Books = components['schemas']['Books'];
+export type PendingCredit = components['schemas']['PendingCredit'];
 export type ReceivedPayment = components['schemas']['ReceivedPayment'];
 export type TenantInvoice = components['schemas']['TenantInvoice'];
 export type InvoiceFilter = NonNullable<operations['listAllInvoices']['parameters']['query']>;
@@ -19,6 +20,19 @@ export function useAllInvoices(filter: InvoiceFilter) {
   return useBillingList(['all-invoices', filter], (page) =>
     api.GET('/v1/staff/invoices', { params: { query: { ...filter, ...page } } }),
   );
+}
+
+/** The ids of a tenant's overdue invoices, by billing's clock. */
+export function useOverdue(org: string): ReadonlySet<string> {
+  return new Set(useAllInvoices({ org_id: org, status: 'overdue' }).data?.map(({ invoice }) => invoice.id));
+}
+
+export function usePendingCredits() {
+  return useBillingList(['pending-credits'], (query) => api.GET('/v1/staff/pending-credits', { params: { query } }));
+}
+
+export function useBillingHold() {
+  return useBillingQuery(['billing-hold'], () => api.GET('/v1/staff/billing-hold'));
 }
 
 export function useTenantInvoice(org: string, invoice: string) {

@@ -68,3 +68,38 @@ it('refunds what is left of a prepayment', async () => {
   await act('Refund $25.00', 'Refund credit');
   await expectSent(api, `POST /v1${TENANT}/credits/crd_1/actions/refund`, { amount: 2500, note: 'Typo' });
 });
+
+function withLateInvoiceAndPrepayment(path: string) {
+  const billing = { ...freightBilling(), staff: true, outsider: true };
+  billing.invoices = billing.invoices.map((row) => ({ ...row, due_at: '2026-01-02T00:00:00Z' }));
+  billing.credits = billing.credits.map((row) => ({ ...row, origin: 'prepayment', state: 'pending_approval' }));
+  return renderApp(path, { ...emptyState(), billing });
+}
+
+it.each(['/staff/invoices', TENANT])('marks an overdue invoice and says what is left to pay on %s', async (path) => {
+  withLateInvoiceAndPrepayment(path);
+  await see('Overdue since 2 Jan 2026');
+  await see('$102.09 to pay', '.only-phone');
+});
+
+it('lists only overdue invoices on request', async () => {
+  asStaff('/staff/invoices');
+  await see('PS-2026-001142');
+  await fill('Show', 'Overdue invoices');
+  await see('There is no such document.');
+});
+
+it('approves a waiting prepayment under Approvals', async () => {
+  const { api } = withLateInvoiceAndPrepayment('/staff/approvals');
+  await press('Approve Prepayment of $25.00 for Meridian Freight');
+  await expectSent(api, `POST /v1${TENANT}/credits/crd_1/actions/approve`);
+  await see('No payment or credit waits for approval.');
+});
+
+it('says that billing is held, and releases it', async () => {
+  const { api } = asStaff('/staff/books');
+  api.amend('GET', /billing-hold$/, { state: 'held' });
+  await see('Billing is held after a restore.');
+  await act('Release billing', 'Release billing');
+  await expectSent(api, 'POST /v1/staff/billing-hold/actions/release', { note: 'Typo' });
+});

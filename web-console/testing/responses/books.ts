@@ -49,6 +49,8 @@ const TRANSFER: ReceivedPayment = {
 
 const PAYMENTS = [TRANSFER, { ...TRANSFER, id: 'pay_1', amount: 1_020_900, reversed_at: '2026-11-12T08:55:00Z' }];
 
+const RUNNING = { state: 'running', held_at: null, released_at: null, problem: null, unplaced_charges: [] };
+
 const dayStart = (time: string) => `${time.slice(0, 10)}T00:00:00Z`;
 const credit = ({ state, id }: Call) => found(state.billing.credits.find((row) => row.id === id));
 
@@ -57,9 +59,24 @@ export const booksRoutes = [
     'GET /invoices': ({ state, query }) =>
       page(
         state.billing.invoices
-          .filter(({ status, kind }) => status === (query.status ?? status) && kind === (query.kind ?? kind))
-          .map((row) => ({ org_id: IDS.org, invoice: row })),
+          .map((row) => ({
+            org_id: IDS.org,
+            invoice: row,
+            overdue: row.status === 'open' && (row.due_at ?? '') < BILLING_NOW,
+          }))
+          .filter(({ invoice: { status }, overdue }) =>
+            query.status === 'overdue' ? overdue : status === (query.status ?? status),
+          )
+          .filter(({ invoice: { kind } }) => kind === (query.kind ?? kind)),
       ),
+    'GET /pending-credits': ({ state }) =>
+      page(
+        state.billing.credits
+          .filter((row) => row.state === 'pending_approval')
+          .map((row) => ({ org_id: IDS.org, tenant_name: 'Meridian Freight', recorded_by: 'usrp_other', credit: row })),
+      ),
+    'GET /billing-hold': () => RUNNING,
+    'POST /billing-hold/actions/release': () => ({ ...RUNNING, state: 'releasing' }),
     'GET /books': ({ query: { currency = BOOKS.currency, from, to } }) =>
       from && to ? { ...BOOKS, currency, from: dayStart(from), to: dayStart(to) } : BOOKS,
     'GET /books/export': ({ query }) =>

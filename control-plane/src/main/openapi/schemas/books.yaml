@@ -6,6 +6,26 @@ TenantInvoice:
   properties:
     org_id: {type: string}
     invoice: {$ref: '#/components/schemas/InvoiceSummary'}
+    overdue: {type: boolean, description: It is open and past its due date.}
+
+PendingCredit:
+  type: object
+  required: [org_id, tenant_name, recorded_by, credit]
+  properties:
+    org_id: {type: string}
+    tenant_name: {type: string}
+    recorded_by: {type: string, description: 'The id of the staff member, who cannot approve it.'}
+    credit: {$ref: '#/components/schemas/Credit'}
+
+BillingHold:
+  type: object
+  required: [state, held_at, released_at, problem, unplaced_charges]
+  properties:
+    state: {type: string, enum: [running, held, releasing], description: 'Billing issues, charges and duns only while it is running.'}
+    held_at: {type: [string, 'null'], format: date-time}
+    released_at: {type: [string, 'null'], format: date-time}
+    problem: {type: [string, 'null'], description: Why the release has not ended yet. Billing keeps trying.}
+    unplaced_charges: {type: array, items: {type: string}, description: Card charges of organisations that the backup lacks.}
 
 ReceivedPayment:
   type: object

@@ -1,6 +1,7 @@
 package io.penstock.billing;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.metering.IntakeProgress;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.reconciliation.Reconciliation;
@@ -23,18 +24,21 @@ class ServiceGauges implements GaugeSource {
     private final BillingClock clock;
     private final IntakeProgress intake;
     private final Reconciliation reconciliation;
+    private final Hold hold;
 
     ServiceGauges(
             Transactions transactions,
             Sql sql,
             BillingClock clock,
             IntakeProgress intake,
-            Reconciliation reconciliation) {
+            Reconciliation reconciliation,
+            Hold hold) {
         this.transactions = transactions;
         this.sql = sql;
         this.clock = clock;
         this.intake = intake;
         this.reconciliation = reconciliation;
+        this.hold = hold;
     }
 
     @Produces
@@ -63,6 +67,8 @@ class ServiceGauges implements GaugeSource {
                             "penstock_usage_lag_seconds",
                             "Time since all regions' usage reports were last read to their end.",
                             Math.max(0, Duration.between(drained, now).toSeconds())));
+            gauges.add(
+                    "penstock_billing_held", "1 while billing waits for staff after a restore.", hold.isHeld() ? 1 : 0);
             invoices(gauges, now);
             return null;
         });

@@ -2,6 +2,7 @@ package io.penstock.billing.books;
 
 import io.penstock.billing.catalog.Catalog;
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.credit.Credits;
 import io.penstock.billing.invoice.AllInvoices;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.money.BillingPeriod;
@@ -32,6 +33,7 @@ public class BooksResource {
     private final AllInvoices invoices;
     private final Books books;
     private final Exports exports;
+    private final Credits credits;
 
     /** The accounts come from the ledger and the taxes from the documents. {@code currencies} are the catalogue's. */
     public record Summary(
@@ -48,13 +50,15 @@ public class BooksResource {
             BillingClock clock,
             AllInvoices invoices,
             Books books,
-            Exports exports) {
+            Exports exports,
+            Credits credits) {
         this.transactions = transactions;
         this.catalog = catalog;
         this.clock = clock;
         this.invoices = invoices;
         this.books = books;
         this.exports = exports;
+        this.credits = credits;
     }
 
     @GET
@@ -68,14 +72,23 @@ public class BooksResource {
             @QueryParam("to") String to,
             @QueryParam("cursor") String cursor,
             @QueryParam("limit") Integer limit) {
+        boolean overdue = "overdue".equalsIgnoreCase(status);
         AllInvoices.Filter filter = new AllInvoices.Filter(
                 org,
                 oneOf("kind", kind, InvoiceView.Kind.values()),
-                oneOf("status", status, InvoiceView.Status.values()),
+                overdue ? InvoiceView.Status.OPEN : oneOf("status", status, InvoiceView.Status.values()),
+                overdue ? clock.now() : null,
                 currency,
                 time("from", from),
                 time("to", to));
         return transactions.worker(() -> invoices.list(filter, cursor, Page.limit(limit)));
+    }
+
+    @GET
+    @Path("/staff/pending-credits")
+    public Page<Credits.Pending> pendingCredits(
+            @QueryParam("cursor") String cursor, @QueryParam("limit") Integer limit) {
+        return transactions.worker(() -> credits.pending(cursor, Page.limit(limit)));
     }
 
     @GET

@@ -38,7 +38,10 @@ public class Exports {
 
     /** The cursor is a posting's id, a colon and an account. */
     private static final String LEDGER = """
-            select e.*, (select number from invoice where id = source) number from ledger_entry e
+            select e.*, (select number from invoice where id = source) number, coalesce(
+                     (select reference from payment p where p.id = substring(memo from '^Payment (pay_\\w+)') and p.org_id = e.org_id),
+                     (select reason from credit where id = source and prepaid and invoice_id is null)) reference
+            from ledger_entry e
             where currency = ?1 and posted_at < ?3 and (posted_at, posting_id, account) > (
               greatest(?2, (select min(posted_at) from ledger_entry where posting_id = split_part(?4, ':', 1))),
               split_part(?4, ':', 1), split_part(?4, ':', 2))
@@ -58,7 +61,7 @@ public class Exports {
         /** What each organisation owes and is owed at the end of the period. */
         RECEIVABLES("org_id,customer,closed,currency,opening_receivable,receivable,carried,credit"),
         /** Each entry of the ledger. */
-        LEDGER("posted_at,posting_id,org_id,source,number,memo,account,currency,debit,credit");
+        LEDGER("posted_at,posting_id,org_id,source,number,memo,account,currency,debit,credit,reference");
 
         private final String header;
 
@@ -158,6 +161,7 @@ public class Exports {
                 row.getString("account").toLowerCase(Locale.ROOT),
                 in.currency(),
                 in.amount(Math.max(0, amount)),
-                in.amount(Math.max(0, -amount)));
+                in.amount(Math.max(0, -amount)),
+                text(row.getString("reference")));
     }
 }

@@ -49,6 +49,7 @@ public class Credits {
     private final BillingClock clock;
     private final Notices notices;
     private final Event<MoneyCredited> credited;
+    private final BankReferences references;
 
     Credits(
             Transactions transactions,
@@ -59,7 +60,8 @@ public class Credits {
             Ledger ledger,
             BillingClock clock,
             Notices notices,
-            Event<MoneyCredited> credited) {
+            Event<MoneyCredited> credited,
+            BankReferences references) {
         this.transactions = transactions;
         this.entities = entities;
         this.sql = sql;
@@ -69,6 +71,7 @@ public class Credits {
         this.clock = clock;
         this.notices = notices;
         this.credited = credited;
+        this.references = references;
     }
 
     /** Gives credit away. Above the catalogue's threshold it waits for {@link #approve}. {@code expiresAt} may be null. */
@@ -91,6 +94,9 @@ public class Credits {
         transactions.lock(orgId);
         Customer customer = customers.get(orgId);
         Credit credit = create(customer, amount, Texts.requiredLine("reason", reason, MAX_REASON_LENGTH));
+        if (prepaid) {
+            references.requireNew(orgId, amount, credit.reason);
+        }
         credit.expiresAt = expiresAt;
         credit.grantedBy = grantedBy;
         credit.prepaid = prepaid;
@@ -242,6 +248,24 @@ public class Credits {
                 .map(credit -> credit.view(now))
                 .toList();
         return Page.of(rows, limit, CreditView::id);
+    }
+
+    /** A credit that waits for a second staff member. {@code recordedBy} is the id of the first. */
+    public record Pending(String orgId, String tenantName, String recordedBy, CreditView credit) {}
+
+    /** Those of all organisations that can still be approved, newest first. Needs a worker's transaction. */
+    public Page<Pending> pending(String cursor, int limit) {
+        Instant now = clock.now();
+        List<Pending> rows = sql.list("""
+                        select id from credit where state = 'PENDING_APPROVAL' and (expires_at is null or expires_at > ?1)
+                        and (?2::text is null or position < (select position from credit where id = ?2))
+                        order by position desc limit ?3
+                        """, Sql.TEXT, now, cursor, limit + 1).stream()
+                .map(id -> entities.find(Credit.class, id))
+                .map(credit ->
+                        new Pending(credit.orgId, customers.get(credit.orgId).name, credit.grantedBy, credit.view(now)))
+                .toList();
+        return Page.of(rows, limit, row -> row.credit().id());
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.penstock.billing.cycle;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.metering.IntakeProgress;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.store.Transactions;
@@ -45,6 +46,7 @@ public class InvoiceRun {
     private final BillingClock clock;
     private final Predicate<Instant> intakeCaughtUpTo;
     private final MonthClose monthClose;
+    private final Hold hold;
     private final int threads;
 
     private volatile Instant waitingSince;
@@ -54,8 +56,14 @@ public class InvoiceRun {
     public record Result(int closed, int failed) {}
 
     @Inject
-    InvoiceRun(Transactions transactions, Sql sql, BillingClock clock, IntakeProgress intake, MonthClose monthClose) {
-        this(transactions, sql, clock, intake::caughtUpTo, monthClose, THREADS);
+    InvoiceRun(
+            Transactions transactions,
+            Sql sql,
+            BillingClock clock,
+            IntakeProgress intake,
+            MonthClose monthClose,
+            Hold hold) {
+        this(transactions, sql, clock, intake::caughtUpTo, monthClose, hold, THREADS);
     }
 
     InvoiceRun(
@@ -64,12 +72,14 @@ public class InvoiceRun {
             BillingClock clock,
             Predicate<Instant> intakeCaughtUpTo,
             MonthClose monthClose,
+            Hold hold,
             int threads) {
         this.transactions = transactions;
         this.sql = sql;
         this.clock = clock;
         this.intakeCaughtUpTo = intakeCaughtUpTo;
         this.monthClose = monthClose;
+        this.hold = hold;
         this.threads = threads;
     }
 
@@ -129,7 +139,7 @@ public class InvoiceRun {
         }
     }
 
-    /** Empty if no organisation has a due month open, or while the run waits for intake. */
+    /** Empty if no organisation has a due month open, while billing is held, or while the run waits for intake. */
     private Optional<BillingPeriod> lastDueMonth() {
         Instant now = clock.now();
         BillingPeriod last =
@@ -137,7 +147,7 @@ public class InvoiceRun {
         return transactions.worker(() -> {
             Optional<Instant> oldest =
                     sql.first("select min(open_month) as month from subscription", row -> Sql.instant(row, "month"));
-            if (oldest.isEmpty() || oldest.get().isAfter(last.start())) {
+            if (oldest.isEmpty() || oldest.get().isAfter(last.start()) || hold.isHeld()) {
                 waitingSince = null;
                 return Optional.empty();
             }

@@ -5,6 +5,7 @@ import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.dunning.Ladder.Position;
 import io.penstock.billing.dunning.Ladder.Step;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.invoice.InvoiceIssued;
 import io.penstock.billing.invoice.InvoiceReopened;
 import io.penstock.billing.invoice.InvoiceSettled;
@@ -48,6 +49,7 @@ public class Dunning {
     private final CardCollections collections;
     private final DunningMails mails;
     private final Event<StandingChanged> changes;
+    private final Hold hold;
 
     Dunning(
             Transactions transactions,
@@ -59,7 +61,8 @@ public class Dunning {
             Accruals accruals,
             CardCollections collections,
             DunningMails mails,
-            Event<StandingChanged> changes) {
+            Event<StandingChanged> changes,
+            Hold hold) {
         this.transactions = transactions;
         this.sql = sql;
         this.due = due;
@@ -70,6 +73,7 @@ public class Dunning {
         this.collections = collections;
         this.mails = mails;
         this.changes = changes;
+        this.hold = hold;
     }
 
     /** Empty while nothing is overdue. */
@@ -120,6 +124,9 @@ public class Dunning {
             concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
             skipExecutionIf = Scheduled.ApplicationNotRunning.class)
     public void round() {
+        if (transactions.worker(hold::isHeld)) {
+            return;
+        }
         due.each(
                 "dunning_case",
                 "org_id",
@@ -166,6 +173,18 @@ public class Dunning {
         evaluate(event.orgId());
     }
 
+    /**
+     * After a restore, an open invoice may have been paid by a transfer that staff have yet to record again. No step
+     * of dunning therefore comes before {@code until}.
+     */
+    public void postpone(String orgId, Instant until) {
+        if (caseOf(orgId).isPresent()) {
+            providerFailed(new ProviderFailed(orgId, until));
+        } else {
+            collections.graceUntil(orgId, until);
+        }
+    }
+
     /** Another plan may have other days. */
     void planChanged(@Observes SubscriptionChanged event) {
         if (caseOf(event.orgId()).isPresent()) {
@@ -195,13 +214,18 @@ public class Dunning {
         DunningCase after = position == null
                 ? null
                 : new DunningCase(position.step(), position.since(), position.next(), position.nextAt());
+        boolean worse = after != null && (before == null || after.step().compareTo(before.step()) > 0);
+        boolean held = hold.isHeld();
+        if (worse && held) {
+            evaluateBy(orgId, clock.now());
+            return;
+        }
         if (dueAt == null) {
             sql.update("delete from dunning_case where org_id = ?", orgId);
         } else {
             store(orgId, after, position == null ? dueAt : position.changesAt());
         }
-        boolean worse = after != null && (before == null || after.step().compareTo(before.step()) > 0);
-        if (position != null && position.reminderAt() != null) {
+        if (position != null && position.reminderAt() != null && !held) {
             remind(orgId, position, unpaid, worse);
         }
         if (before != null

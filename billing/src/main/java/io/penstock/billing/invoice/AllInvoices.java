@@ -1,5 +1,6 @@
 package io.penstock.billing.invoice;
 
+import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.web.Page;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
@@ -16,21 +17,24 @@ import java.util.StringJoiner;
 @ApplicationScoped
 public class AllInvoices {
     private final EntityManager entities;
+    private final BillingClock clock;
 
     /** An invoice without its lines, and its organisation. */
-    public record Row(String orgId, InvoiceView invoice) {}
+    public record Row(String orgId, InvoiceView invoice, boolean overdue) {}
 
     /** A null member matches everything. {@code from} and {@code to} bound the time of issue, and {@code to} is exclusive. */
     public record Filter(
             String orgId,
             InvoiceView.Kind kind,
             InvoiceView.Status status,
+            Instant dueBefore,
             String currency,
             Instant from,
             Instant to) {}
 
-    AllInvoices(EntityManager entities) {
+    AllInvoices(EntityManager entities, BillingClock clock) {
         this.entities = entities;
+        this.clock = clock;
     }
 
     /** Newest first. {@code cursor} is null for the first page. */
@@ -39,6 +43,7 @@ public class AllInvoices {
         conditions.put("i.orgId = ?%d", filter.orgId());
         conditions.put("i.kind = ?%d", filter.kind());
         conditions.put("i.status = ?%d", filter.status());
+        conditions.put("i.dueAt < ?%d", filter.dueBefore());
         conditions.put("i.currency = ?%d", filter.currency());
         conditions.put("i.issuedAt >= ?%d", filter.from());
         conditions.put("i.issuedAt < ?%d", filter.to());
@@ -55,7 +60,10 @@ public class AllInvoices {
             query.setParameter(i + 1, arguments.get(i));
         }
         List<Row> rows = query.setMaxResults(limit + 1).getResultList().stream()
-                .map(invoice -> new Row(invoice.orgId, InvoiceView.of(invoice, null)))
+                .map(invoice -> new Row(
+                        invoice.orgId,
+                        InvoiceView.of(invoice, null),
+                        invoice.amountDue() > 0 && invoice.dueAt.isBefore(clock.now())))
                 .toList();
         return Page.of(rows, limit, row -> row.invoice().id());
     }

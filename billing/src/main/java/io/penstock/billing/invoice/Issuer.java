@@ -6,6 +6,7 @@ import io.penstock.billing.catalog.PricedMeter;
 import io.penstock.billing.credit.CreditUses;
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.customer.Customer;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.invoice.InvoiceView.Kind;
 import io.penstock.billing.invoice.InvoiceView.Status;
 import io.penstock.billing.ledger.Ledger;
@@ -43,6 +44,7 @@ public class Issuer {
     private final CreditUses uses;
     private final Ledger ledger;
     private final Event<InvoiceIssued> issued;
+    private final Hold hold;
 
     /**
      * What an invoice is for.
@@ -60,7 +62,8 @@ public class Issuer {
             Credits credits,
             CreditUses uses,
             Ledger ledger,
-            Event<InvoiceIssued> issued) {
+            Event<InvoiceIssued> issued,
+            Hold hold) {
         this.entities = entities;
         this.sql = sql;
         this.catalog = catalog;
@@ -69,6 +72,7 @@ public class Issuer {
         this.uses = uses;
         this.ledger = ledger;
         this.issued = issued;
+        this.hold = hold;
     }
 
     /** What the organisation's invoices hold for the months from {@code first} on. */
@@ -238,10 +242,11 @@ public class Issuer {
 
     /** Unlike a sequence, the counter's row rolls back with the invoice, so numbers have no gaps. */
     private String nextNumber(Kind kind) {
+        String series = hold.series();
         long number = sql.first("""
                         insert into invoice_counter as c values (?, 1)
                         on conflict (kind) do update set last_number = c.last_number + 1 returning last_number
                         """, row -> row.getLong(1), kind).orElseThrow();
-        return String.format(Locale.ROOT, "%s-%06d", kind == Kind.INVOICE ? "INV" : "CN", number);
+        return String.format(Locale.ROOT, "%s-%s%06d", kind == Kind.INVOICE ? "INV" : "CN", series, number);
     }
 }

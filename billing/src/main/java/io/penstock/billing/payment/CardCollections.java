@@ -81,6 +81,15 @@ public class CardCollections {
         failures.fire(new ProviderFailed(orgId, clock.now().plus(GRACE)));
     }
 
+    /** Dunning counts the organisation's open invoices from this time at the earliest. */
+    public void graceUntil(String orgId, Instant until) {
+        sql.update("""
+                insert into card_collection as c (invoice_id, org_id, grace_until)
+                select id, org_id, ? from invoice where org_id = ? and status = 'OPEN'
+                on conflict (invoice_id) do update set grace_until = greatest(c.grace_until, excluded.grace_until)
+                """, until, orgId);
+    }
+
     void issued(@Observes InvoiceIssued event) {
         planNow(event.orgId(), event.invoiceId());
     }
@@ -102,6 +111,14 @@ public class CardCollections {
 
     void cardEntered(String orgId) {
         invoices.unpaid(orgId).forEach(invoice -> planNow(orgId, invoice.id()));
+    }
+
+    /** Tries the declined invoices again. One whose payment the bank took back stays uncharged. */
+    void cardUpdated(String orgId) {
+        sql.update(
+                "update card_collection set next_at = ?, tries = 0 where org_id = ? and first_declined_at is not null",
+                clock.now(),
+                orgId);
     }
 
     void cardRemoved(String orgId) {

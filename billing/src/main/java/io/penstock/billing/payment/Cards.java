@@ -188,6 +188,7 @@ class Cards {
         planRemoval(holder.orgId, same ? null : holder.cardId);
         holder.entrySeq = seq;
         store(holder, card);
+        collections.cardEntered(holder.orgId);
     }
 
     private void store(CardHolder holder, Card card) {
@@ -198,7 +199,6 @@ class Cards {
         holder.expYear = card.expYear();
         holder.blocked = false;
         holder.expiryNoticeAt = holder.expiresAt().minus(Duration.ofDays(FIRST_NOTICE_DAYS));
-        collections.cardEntered(holder.orgId);
     }
 
     /** Takes over what the card's issuer or the operator changed at the provider. */
@@ -214,6 +214,7 @@ class Cards {
             } else if (!card.get()
                     .equals(new Card(cardId, holder.brand, holder.last4, holder.expMonth, holder.expYear))) {
                 store(holder, card.get());
+                collections.cardUpdated(orgId);
             }
             return null;
         });

@@ -106,4 +106,9 @@ public class Payment {
     boolean hasArrived() {
         return state == State.SUCCEEDED || state == State.RETURNED || reversedAt != null;
     }
+
+    /** Whether it paid an invoice that was lost in a restore. */
+    boolean awaitsReissue() {
+        return awaitsInvoice() && kind != Kind.UPFRONT;
+    }
 }

@@ -112,8 +112,13 @@ class PaymentMails {
                 payment.orgId,
                 "payment-returned:" + payment.id,
                 "We are returning a payment to your card",
-                "We charged %s (%s), but the plan change did not complete. The full amount goes back to your card.\n"
-                        .formatted(amount(payment), payment.description));
+                "We charged %s (%s), but %s. The full amount goes back to your card.\n"
+                        .formatted(
+                                amount(payment),
+                                payment.description,
+                                payment.kind == Payment.Kind.UPFRONT
+                                        ? "the plan change did not complete"
+                                        : "that invoice no longer exists"));
     }
 
     void refundFailed(Payment payment, String refundId, long amount) {

@@ -1,6 +1,7 @@
 package io.penstock.billing.payment;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.payment.provider.CardProvider;
 import io.penstock.billing.store.DueRows;
 import io.penstock.billing.store.Transactions;
@@ -31,6 +32,7 @@ public class PaymentWorker {
     private final Cards cards;
     private final Webhooks webhooks;
     private final ProviderPoll poll;
+    private final Hold hold;
 
     PaymentWorker(
             Transactions transactions,
@@ -43,7 +45,8 @@ public class PaymentWorker {
             Refunds refunds,
             Cards cards,
             Webhooks webhooks,
-            ProviderPoll poll) {
+            ProviderPoll poll,
+            Hold hold) {
         this.transactions = transactions;
         this.sql = sql;
         this.due = due;
@@ -55,6 +58,7 @@ public class PaymentWorker {
         this.cards = cards;
         this.webhooks = webhooks;
         this.poll = poll;
+        this.hold = hold;
     }
 
     /** Runs each job once. */
@@ -69,7 +73,7 @@ public class PaymentWorker {
             concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
             skipExecutionIf = Scheduled.ApplicationNotRunning.class)
     void poll() {
-        if (providers.hasCards()) {
+        if (providers.hasCards() && !isHeld()) {
             poll.runIfDue();
         }
     }
@@ -80,6 +84,9 @@ public class PaymentWorker {
             concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
             skipExecutionIf = Scheduled.ApplicationNotRunning.class)
     void follow() {
+        if (isHeld()) {
+            return;
+        }
         if (providers.hasCards()) {
             due.each(
                     "webhook_inbox",
@@ -105,6 +112,10 @@ public class PaymentWorker {
         each("payment_refund", "id", refunds::advance);
     }
 
+    private boolean isHeld() {
+        return transactions.worker(() -> providers.hasCards() ? hold.holdsCards() : hold.isHeld());
+    }
+
     private record DuePayment(String orgId, String id, Payment.State state) {}
 
     /** A successful payment is due only if it has waited in vain for its invoice. */
@@ -121,7 +132,7 @@ public class PaymentWorker {
             concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
             skipExecutionIf = Scheduled.ApplicationNotRunning.class)
     void collect() {
-        if (providers.hasCards()) {
+        if (providers.hasCards() && !isHeld()) {
             each("card_collection", "invoice_id", payments::collect);
             transactions
                     .worker(() -> sql.list(

@@ -1,7 +1,9 @@
 package io.penstock.billing.payment;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.credit.BankReferences;
 import io.penstock.billing.customer.Customers;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.payment.provider.ChargeResult;
@@ -20,6 +22,9 @@ public class Payments {
     /** Bounds the use of our account for testing stolen cards. Cancelled charges do not count. */
     static final int MAX_FAILED_PER_DAY = 10;
 
+    /** The description of an invoice's payment is this and the number. */
+    static final String FOR_INVOICE = "Invoice ";
+
     private final Transactions transactions;
     private final EntityManager entities;
     private final Sql sql;
@@ -32,6 +37,8 @@ public class Payments {
     private final CardCollections collections;
     private final RequestKeys keys;
     private final PaymentMails mails;
+    private final Hold hold;
+    private final BankReferences references;
 
     Payments(
             Transactions transactions,
@@ -45,7 +52,9 @@ public class Payments {
             Refunds refunds,
             CardCollections collections,
             RequestKeys keys,
-            PaymentMails mails) {
+            PaymentMails mails,
+            Hold hold,
+            BankReferences references) {
         this.transactions = transactions;
         this.entities = entities;
         this.sql = sql;
@@ -58,6 +67,8 @@ public class Payments {
         this.collections = collections;
         this.keys = keys;
         this.mails = mails;
+        this.hold = hold;
+        this.references = references;
     }
 
     /**
@@ -68,6 +79,10 @@ public class Payments {
         if (amount <= 0 || transactions.tenant(orgId, () -> card(orgId)).isEmpty()) {
             return new UpfrontCharge.NotByCard();
         }
+        transactions.tenant(orgId, () -> {
+            hold.requireCards();
+            return null;
+        });
         Payment payment = resumeUpfront(orgId, planKey)
                 .orElseGet(() -> attempts.advance(
                         orgId, transactions.change(orgId, () -> beginUpfront(orgId, planKey, amount, description))));
@@ -123,7 +138,7 @@ public class Payments {
             if (earlier.isUnresolved()) {
                 throw refused("Another payment for a plan change is in progress. Try again in a few minutes.");
             }
-            if (earlier.awaitsInvoice()) {
+            if (earlier.awaitsInvoice() && earlier.kind == Payment.Kind.UPFRONT) {
                 if (earlier.description.equals(description)
                         && earlier.currency.equals(currency)
                         && earlier.amount >= amount) {
@@ -154,6 +169,9 @@ public class Payments {
     Payment pay(String orgId, String invoiceId, String requestKey) {
         String id = transactions.change(orgId, () -> {
             InvoiceView invoice = invoices.view(orgId, invoiceId);
+            if (providers.hasCards()) {
+                hold.requireCards();
+            }
             return keys.once(orgId, "pay " + invoiceId, requestKey, () -> {
                 requireDue(invoice);
                 return attempts.unresolved(orgId, invoiceId)
@@ -201,6 +219,7 @@ public class Payments {
             requireDue(invoice);
         }
         long received = amount == null ? invoice.amountDue() : amount;
+        references.requireNew(orgId, received, reference);
         Payment payment = attempts.begin(
                 orgId, Payment.Kind.BANK_TRANSFER, invoiceId, received, invoice.currency(), description(invoice), null);
         payment.reference = reference;
@@ -216,7 +235,7 @@ public class Payments {
     }
 
     private static String description(InvoiceView invoice) {
-        return "Invoice " + invoice.number();
+        return FOR_INVOICE + invoice.number();
     }
 
     private static void requireDue(InvoiceView invoice) {

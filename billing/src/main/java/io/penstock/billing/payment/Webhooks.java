@@ -83,7 +83,8 @@ class Webhooks {
     private void follow(String chargeReference) {
         find(PAYMENT, Objects.toString(chargeReference, "")).ifPresent(row -> {
             Payment payment = attempts.advance(row.orgId(), row.id());
-            if (payment.hasArrived()) {
+            // The poll comes back to a charge that waits for its invoice to be issued again.
+            if (payment.hasArrived() && !payment.awaitsReissue()) {
                 refunds.follow(row.orgId(), row.id(), chargeReference);
                 disputes.follow(row.orgId(), row.id(), chargeReference);
             }

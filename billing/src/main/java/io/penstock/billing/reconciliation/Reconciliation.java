@@ -1,6 +1,7 @@
 package io.penstock.billing.reconciliation;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.payment.PaymentAlerts;
 import io.penstock.billing.store.Transactions;
 import io.quarkus.scheduler.Scheduled;
@@ -21,12 +22,15 @@ public class Reconciliation {
     /** The daily run skips organisations that another process has compared within this time. */
     private static final Duration FRESH = Duration.ofHours(12);
 
+    private static final Duration UNPLACED_SHOWN_FOR = Duration.ofDays(30);
+
     private final Transactions transactions;
     private final BillingClock clock;
     private final HourAudit hours;
     private final UsageChecks usage;
     private final LedgerChecks ledger;
     private final PaymentAlerts payments;
+    private final Hold hold;
 
     private volatile long failedChecks;
 
@@ -38,13 +42,15 @@ public class Reconciliation {
             HourAudit hours,
             UsageChecks usage,
             LedgerChecks ledger,
-            PaymentAlerts payments) {
+            PaymentAlerts payments,
+            Hold hold) {
         this.transactions = transactions;
         this.clock = clock;
         this.hours = hours;
         this.usage = usage;
         this.ledger = ledger;
         this.payments = payments;
+        this.hold = hold;
     }
 
     /** Logs each failed check as an error. */
@@ -77,8 +83,22 @@ public class Reconciliation {
             checks.addAll(ledger.run());
             checks.add(Check.of(
                     "payments", payments.open(), "No disputes, failed refunds or payments without an outcome"));
+            checks.add(Check.of("restore", afterARestore(), "Billing is not held, and has every card charge"));
             failedChecks = checks.stream().filter(check -> !check.ok()).count();
             return new Result(clock.now(), checks);
         });
+    }
+
+    private List<String> afterARestore() {
+        Hold.View view = hold.view();
+        if (view.state() != Hold.State.RUNNING) {
+            return List.of("Billing is held after a restore");
+        }
+        boolean recent = view.releasedAt() != null
+                && view.releasedAt().isAfter(Instant.now().minus(UNPLACED_SHOWN_FOR));
+        return view.unplacedCharges().stream()
+                .filter(_ -> recent)
+                .map(charge -> charge + " was charged to an organisation that the backup lacks; refund it at Stripe")
+                .toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.billing.staff;
 
+import io.penstock.billing.credit.BankReferences;
 import io.penstock.billing.entitlement.Standing;
 import io.penstock.billing.web.Page;
 import io.penstock.billing.web.Texts;
@@ -13,11 +14,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Finds and ranks tenants, in a worker's transaction. */
 @ApplicationScoped
 class TenantSearch {
     private static final int MAX_QUERY_LENGTH = 200;
+    private static final int MIN_REFERENCE_LENGTH = 3;
     private static final String CLOSED = "closed";
     private static final String TENANTS = " from customer c left join tenant_activity a using (org_id)";
     private static final Pattern WORD = Pattern.compile("[A-Z0-9_]{8,}");
@@ -87,6 +90,16 @@ class TenantSearch {
             condition.append(" or org_id in (select org_id from (select org_id, translate(upper(number), ?, '') n"
                     + " from invoice offset 0) i where strpos(?, n) > 0 or right(n, ?) = ?)");
             arguments.addAll(List.of(SEPARATORS, compact, compact.length(), compact));
+        }
+        String reference = BankReferences.compact(text);
+        if (reference.length() >= MIN_REFERENCE_LENGTH) {
+            String pattern = reference
+                    .codePoints()
+                    .mapToObj(letter -> TextPatterns.anyCase(Character.toString(letter)))
+                    .collect(Collectors.joining("[^0-9A-Za-z]*"));
+            condition.append(" or org_id in (select org_id from payment where kind = 'BANK_TRANSFER' and reference ~ ?"
+                    + " union all select org_id from credit where prepaid and invoice_id is null and reason ~ ?)");
+            arguments.addAll(List.of(pattern, pattern));
         }
         return condition.toString();
     }

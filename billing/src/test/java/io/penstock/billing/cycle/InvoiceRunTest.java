@@ -2,6 +2,7 @@ package io.penstock.billing.cycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.ledger.LedgerAccount;
 import io.penstock.billing.money.BillingPeriod;
@@ -23,6 +24,9 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 class InvoiceRunTest extends InvoicingTest {
     private static final int KINDS = 3;
+
+    @Inject
+    Hold hold;
 
     @Inject
     TestingCrashes crashes;
@@ -97,7 +101,7 @@ class InvoiceRunTest extends InvoicingTest {
     @Test
     void waitsForIntakeButNotForEver() {
         Org org = organisation(0);
-        InvoiceRun behind = new InvoiceRun(transactions, sql, clock, time -> false, monthClose, 1);
+        InvoiceRun behind = new InvoiceRun(transactions, sql, clock, time -> false, monthClose, hold, 1);
         Instant longOverdue = MonthClose.dueAt(month).plus(InvoiceRun.MAX_WAIT_FOR_INTAKE);
 
         clock.moveTo(MonthClose.dueAt(month));
@@ -106,7 +110,7 @@ class InvoiceRunTest extends InvoicingTest {
         assertThat(behind.round().closed()).isZero();
 
         clock.moveTo(longOverdue);
-        InvoiceRun justStarted = new InvoiceRun(transactions, sql, clock, time -> false, monthClose, 1);
+        InvoiceRun justStarted = new InvoiceRun(transactions, sql, clock, time -> false, monthClose, hold, 1);
         assertThat(justStarted.round().closed()).isZero();
         assertThat(behind.round().closed()).isEqualTo(1);
         assertThat(invoicesOf(org)).hasSize(1);
@@ -158,7 +162,7 @@ class InvoiceRunTest extends InvoicingTest {
     /** With one thread, so that the seed decides where the run is killed. */
     private boolean finishes() {
         try {
-            return new InvoiceRun(transactions, sql, clock, time -> true, monthClose, 1)
+            return new InvoiceRun(transactions, sql, clock, time -> true, monthClose, hold, 1)
                             .round()
                             .failed()
                     == 0;

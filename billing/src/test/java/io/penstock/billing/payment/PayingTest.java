@@ -31,6 +31,8 @@ public abstract class PayingTest extends BillingTest {
 
     protected TestingStripe stripe;
 
+    private int statements = 11;
+
     @Inject
     protected PaymentWorker worker;
 
@@ -95,7 +97,7 @@ public abstract class PayingTest extends BillingTest {
 
     /** A null amount pays all that is due. */
     protected Answer markPaid(Org org, String invoice, Long amount, String... headers) {
-        String body = "{\"amount\":" + amount + ",\"reference\":\"Statement 12\"}";
+        String body = "{\"amount\":" + amount + ",\"reference\":\"Statement " + ++statements + "\"}";
         return staff(org, "/invoices/" + invoice + "/actions/mark-paid", body, headers);
     }
 

@@ -149,6 +149,8 @@ class ReturnedMoneyTest extends PayingTest {
 
         stripe.updateDispute(dispute, "lost", false);
         learn(hooks);
+        stripe.renew(card, 2401);
+        learn(Hooks.IN_ORDER);
         pass(Duration.ofDays(3));
 
         assertThat(due()).isEqualTo(2900);

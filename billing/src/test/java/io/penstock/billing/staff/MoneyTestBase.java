@@ -21,6 +21,8 @@ abstract class MoneyTestBase extends PayingTest {
 
     Org org;
 
+    private int credits = 2;
+
     @BeforeEach
     void newCustomer() {
         org = payingOrg();
@@ -57,7 +59,8 @@ abstract class MoneyTestBase extends PayingTest {
     }
 
     String credit(long amount, boolean prepaid) {
-        String body = "{\"amount\":%d,\"reason\":\"Statement 3\",\"prepaid\":%s}".formatted(amount, prepaid);
+        String body =
+                "{\"amount\":%d,\"reason\":\"Statement %d\",\"prepaid\":%s}".formatted(amount, ++credits, prepaid);
         return staff(org, "/credits", body).expect(201).get("id").asText();
     }
 

@@ -3,6 +3,7 @@ package io.penstock.controlplane.people;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.PlanTest;
 import io.penstock.controlplane.olddata.UnclaimedHolds;
 import io.penstock.controlplane.platform.task.DueTasks;
@@ -92,6 +93,46 @@ class DeskTest extends PlanTest {
         assertThat(staff.get(first + "&page[after]=" + staff.get(first).text("page.next"))
                         .text("data.0.action"))
                 .isEqualTo("stream.created");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"A request to delete tenant", "A prepayment", "An overpayment"})
+    void theOtherStaffMembersAreMailedWhatWaitsForApproval(String what) {
+        String asker = staff.get("/v1/me").text("user.email");
+        String other = second.get("/v1/me").text("user.email");
+        String former = new ApiClient(base)
+                .signInAsStaff(UUID.randomUUID().toString(), UUID.randomUUID() + "@staff.test")
+                .get("/v1/me")
+                .text("user.email");
+        ObjectNode credit = BillingSamples.sample("Credit")
+                .put("state", "pending_approval")
+                .put("origin", "prepayment")
+                .put("reason", "Overpayment of INV-7");
+        ObjectNode paid =
+                BillingSamples.sample("Invoice").put("number", "INV-7").put("amount_due", 0);
+        billing.on("POST", ".*/credits", _ -> TestingBilling.json(201, credit));
+        billing.on("POST", ".*/mark-paid", _ -> TestingBilling.json(200, paid));
+        billing.on(
+                "GET",
+                "/staff/pending-credits",
+                _ -> TestingBilling.json(
+                        200, Map.of("data", List.of(Map.of("org_id", tenant.org(), "credit", credit)))));
+
+        succeeded(
+                switch (what) {
+                    case "A prepayment" ->
+                        staff.post(path + "/credits", Map.of("amount", 900_000, "reason", "r", "prepaid", true));
+                    case "An overpayment" ->
+                        staff.post(
+                                path + "/invoices/inv_1/actions/mark-paid",
+                                Map.of("amount", 900_000, "reference", "r"));
+                    default -> ask("delete_tenant", tenant.org(), null);
+                });
+
+        assertThat(mailAbout(other, "waits for your approval").getText()).contains(what + " waits", "/staff/approvals");
+        List<String> mailed =
+                bean(Tenancy.class).worker(() -> bean(Sql.class).list("select recipient from queued_mail", Sql.TEXT));
+        assertThat(mailed).containsOnlyOnce(other).doesNotContain(asker, former);
     }
 
     @Test

@@ -41,6 +41,12 @@ public interface CardProvider extends PaymentProvider {
 
     List<Dispute> disputesSince(Instant since);
 
+    /** The charges that any billing made since then and that have taken money or still can, oldest first. */
+    List<Charged> chargesSince(Instant since);
+
+    /** The organisation that the customer was created for; empty if the customer was deleted or is another product's. */
+    Optional<String> organisationOf(String customer);
+
     /**
      * Checks a webhook's signature. Returns empty for a genuine event of a type that billing does not use.
      *
@@ -78,6 +84,9 @@ public interface CardProvider extends PaymentProvider {
      * @param failureCode null unless it has failed or was cancelled
      */
     record Refunded(String reference, String chargeReference, String refundId, long amount, String failureCode) {}
+
+    /** A charge as the provider has it. {@code charge} asks to cancel it if it has not succeeded. */
+    record Charged(Charge charge, Instant createdAt, boolean succeeded) {}
 
     /** An event only names the object that changed. Its state is always read from the provider. */
     record Event(String id, Subject subject, String objectId) {}

@@ -8,6 +8,8 @@ import java.util.List;
 
 /** One of Stripe's lists, which come in pages and newest first. */
 interface Pages<T extends HasId> {
+    long SIZE = 100;
+
     /** {@code id} is null for the first page. */
     StripeCollection<T> after(String id) throws StripeException;
 

@@ -9,9 +9,13 @@ import com.stripe.model.StripeError;
 import com.stripe.net.RequestOptions;
 import com.stripe.param.PaymentIntentConfirmParams;
 import com.stripe.param.PaymentIntentCreateParams;
+import com.stripe.param.PaymentIntentListParams;
+import io.penstock.billing.payment.provider.CardProvider.Charged;
 import io.penstock.billing.payment.provider.Charge;
 import io.penstock.billing.payment.provider.ChargeResult;
 import io.penstock.billing.payment.provider.ChargeResult.Failure;
+import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
@@ -46,6 +50,11 @@ final class StripeCharges {
 
     private static final Set<String> REFUSED_AMOUNTS = Set.of(ChargeResult.TOO_SMALL, "amount_too_large");
 
+    private static final String ATTEMPT_ID = "attempt_id";
+
+    /** A PaymentIntent in these states has failed, and billing never confirms it again. */
+    private static final Set<String> ENDED = Set.of("canceled", "requires_payment_method");
+
     private final StripeClient client;
 
     StripeCharges(StripeClient client) {
@@ -72,7 +81,7 @@ final class StripeCharges {
                 .setPaymentMethod(charge.card())
                 .addAllowedPaymentMethodType(PaymentIntentCreateParams.AllowedPaymentMethodType.CARD)
                 .setDescription(charge.description())
-                .putMetadata("attempt_id", charge.id())
+                .putMetadata(ATTEMPT_ID, charge.id())
                 .build();
         try {
             return new ChargeResult.Prepared(client.v1()
@@ -151,6 +160,37 @@ final class StripeCharges {
         }
         boolean hard = HARD_DECLINES.contains(code) || "do_not_try_again".equals(error.getAdviceCode());
         return new ChargeResult.Failed(hard ? Failure.HARD_DECLINE : Failure.SOFT_DECLINE, code);
+    }
+
+    List<Charged> since(Instant since) throws StripeException {
+        PaymentIntentListParams.Builder query = PaymentIntentListParams.builder()
+                .setCreated(PaymentIntentListParams.Created.builder()
+                        .setGte(since.getEpochSecond())
+                        .build())
+                .setLimit(Pages.SIZE);
+        return Pages.all(after -> client.v1()
+                        .paymentIntents()
+                        .list(query.setStartingAfter(after).build()))
+                .stream()
+                .filter(intent ->
+                        intent.getMetadata() != null && intent.getMetadata().containsKey(ATTEMPT_ID))
+                .filter(intent -> !ENDED.contains(intent.getStatus()))
+                .map(StripeCharges::charged)
+                .toList();
+    }
+
+    private static Charged charged(PaymentIntent intent) {
+        Charge charge = new Charge(
+                intent.getMetadata().get(ATTEMPT_ID),
+                intent.getAmount(),
+                intent.getCurrency().toUpperCase(Locale.ROOT),
+                Objects.toString(intent.getDescription(), ""),
+                intent.getCustomer(),
+                intent.getPaymentMethod(),
+                intent.getId(),
+                null,
+                true);
+        return new Charged(charge, Instant.ofEpochSecond(intent.getCreated()), "succeeded".equals(intent.getStatus()));
     }
 
     static RequestOptions key(String idempotencyKey) {

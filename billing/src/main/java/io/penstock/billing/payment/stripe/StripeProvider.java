@@ -194,6 +194,18 @@ public final class StripeProvider implements CardProvider {
     }
 
     @Override
+    public List<Charged> chargesSince(Instant since) {
+        return call(() -> charges.since(since));
+    }
+
+    @Override
+    public Optional<String> organisationOf(String customer) {
+        return Optional.ofNullable(
+                        call(() -> client.v1().customers().retrieve(customer)).getMetadata())
+                .map(metadata -> metadata.get("org_id"));
+    }
+
+    @Override
     public Optional<Event> verify(byte[] body, String signature) {
         return webhooks.verify(body, signature);
     }

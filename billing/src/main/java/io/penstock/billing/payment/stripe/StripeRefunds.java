@@ -17,7 +17,6 @@ import java.util.Objects;
 /** Refunds and disputes at Stripe. Lists are oldest first. */
 final class StripeRefunds {
     private static final String REFUND_ID = "refund_id";
-    private static final long PAGE_SIZE = 100;
 
     private final StripeClient client;
 
@@ -87,7 +86,7 @@ final class StripeRefunds {
     private List<com.stripe.model.Refund> refunds(RefundListParams.Builder query) throws StripeException {
         return Pages.all(after -> client.v1()
                 .refunds()
-                .list(query.setLimit(PAGE_SIZE).setStartingAfter(after).build()));
+                .list(query.setLimit(Pages.SIZE).setStartingAfter(after).build()));
     }
 
     private static Refunded refunded(com.stripe.model.Refund refund) {
@@ -117,7 +116,7 @@ final class StripeRefunds {
     private List<Dispute> disputes(DisputeListParams.Builder query) throws StripeException {
         return Pages.all(after -> client.v1()
                         .disputes()
-                        .list(query.setLimit(PAGE_SIZE).setStartingAfter(after).build()))
+                        .list(query.setLimit(Pages.SIZE).setStartingAfter(after).build()))
                 .stream()
                 .map(StripeRefunds::dispute)
                 .toList();

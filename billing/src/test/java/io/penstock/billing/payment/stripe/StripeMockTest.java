@@ -61,6 +61,8 @@ class StripeMockTest {
                         "GET /v1/refunds",
                         "POST /v1/refunds",
                         "GET /v1/refunds/re",
+                        "GET /v1/payment_intents",
+                        "GET /v1/customers/cus",
                         "GET /v1/disputes",
                         "GET /v1/disputes/dp");
 
@@ -115,6 +117,8 @@ class StripeMockTest {
             provider.readDispute(stripe.dispute(card));
             String charge = provider.readRefund(stripe.refundInDashboard(card, 100, "pending"))
                     .chargeReference();
+            provider.chargesSince(Instant.EPOCH);
+            provider.organisationOf(customer);
             provider.refundsOf(charge);
             provider.disputesOf(charge);
             provider.refundsSince(Instant.EPOCH);

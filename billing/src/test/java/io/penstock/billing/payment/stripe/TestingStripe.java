@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -336,7 +337,12 @@ public final class TestingStripe implements AutoCloseable {
             return error(400, "invalid_request_error", "amount_too_small");
         }
         return switch (request) {
-            case "POST /v1/customers" -> ok(create("cus", "customer"));
+            case "POST /v1/customers" -> {
+                ObjectNode customer = create("cus", "customer");
+                customer.putObject("metadata").put("org_id", form.get("metadata[org_id]"));
+                yield ok(customer);
+            }
+            case "GET /v1/payment_intents" -> list("payment_intent", form);
             case "POST /v1/checkout/sessions" -> {
                 ObjectNode session = create("cs", "checkout.session")
                         .put("status", "open")
@@ -346,17 +352,27 @@ public final class TestingStripe implements AutoCloseable {
             }
             case "POST /v1/payment_intents" ->
                 attached(form.get("payment_method"))
-                        ? ok(create("pi", "payment_intent")
-                                .put("status", "requires_confirmation")
-                                .put("amount", Long.parseLong(form.get("amount")))
-                                .put("customer", form.get("customer"))
-                                .put("card", form.get("payment_method")))
+                        ? ok(createIntent(form))
                         : error(400, "invalid_request_error", "payment_method_unexpected_state");
             case "POST /v1/refunds" -> refund(form);
             case "GET /v1/refunds" -> list("refund", form);
             case "GET /v1/disputes" -> list("dispute", form);
             default -> onObject(request, form);
         };
+    }
+
+    private ObjectNode createIntent(Map<String, String> form) {
+        ObjectNode intent = create("pi", "payment_intent")
+                .put("status", "requires_confirmation")
+                .put("created", Instant.now().getEpochSecond())
+                .put("amount", Long.parseLong(form.get("amount")))
+                .put("currency", form.get("currency"))
+                .put("description", form.get("description"))
+                .put("customer", form.get("customer"))
+                .put("payment_method", form.get("payment_method"))
+                .put("card", form.get("payment_method"));
+        intent.putObject("metadata").put("attempt_id", form.get("metadata[attempt_id]"));
+        return intent;
     }
 
     private Answer onObject(String request, Map<String, String> form) {

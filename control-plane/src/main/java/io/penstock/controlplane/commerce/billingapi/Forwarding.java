@@ -138,8 +138,24 @@ public class Forwarding {
                 });
     }
 
+    /** As {@link #change}, for a POST that concerns no single organisation. */
+    public RestResponse<JsonNode> changeOfAll(Change change, Supplier<Change.Recorder> begin) {
+        byte[] body = written(change.form());
+        Billing.Call call = Billing.Call.of(reason(change.action()), change.method(), change.path())
+                .withBody(body);
+        return commands.of(() -> parsed(recorded(call, begin)))
+                .once(body)
+                .answer(made -> new Answer<>(200, made, made, null, null));
+    }
+
     private Billing.Answer apply(String org, Billing.Call call, Supplier<Change.Recorder> begin) {
         prepare(org);
+        Billing.Answer answer = recorded(call, begin);
+        entitlements.refresh(org);
+        return answer;
+    }
+
+    private Billing.Answer recorded(Billing.Call call, Supplier<Change.Recorder> begin) {
         Change.Recorder recorder = begin.get();
         Billing.Answer answer;
         try {
@@ -149,7 +165,6 @@ public class Forwarding {
             throw problem;
         }
         recorder.succeeded(parsed(answer));
-        entitlements.refresh(org);
         return answer;
     }
 

@@ -1,8 +1,10 @@
 package io.penstock.controlplane.commerce.staff;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.commerce.billingapi.Change;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Ids;
@@ -49,6 +51,24 @@ public class StaffAudit {
         }
         end(event, true);
         return result;
+    }
+
+    /** Begins the event of a change that billing makes. {@code org} is empty if it concerns no single tenant. */
+    Change.Recorder recorder(String org, Change change) {
+        String event = begin(org, change.action(), change.form(), change.details());
+        return new Change.Recorder() {
+            @Override
+            public void succeeded(JsonNode answer) {
+                end(event, true);
+            }
+
+            @Override
+            public void failed(ProblemException problem) {
+                if (problem.code().status() < 500) {
+                    end(event, false);
+                }
+            }
+        };
     }
 
     /** Writes an event whose result is unknown, and returns its id. */

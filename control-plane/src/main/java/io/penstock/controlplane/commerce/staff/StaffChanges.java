@@ -8,19 +8,24 @@ import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.org.OrganizationRepository;
 import io.penstock.support.problem.ProblemException;
+import jakarta.enterprise.event.Event;
 import jakarta.inject.Singleton;
+import java.util.Optional;
 import java.util.Set;
+import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Forwards a staff member's change of a tenant, and records it in the staff log and in the tenant's own. */
 @Singleton
 public class StaffChanges {
+    private static final Logger LOG = Logger.getLogger(StaffChanges.class);
     private static final Set<String> UNAPPROVED = Set.of("pending_approval", "rejected");
 
     private final Forwarding forwarding;
     private final StaffAudit staffAudit;
     private final Audit audit;
     private final Tenancy tenancy;
+    private final Event<ApprovalWanted> approvals;
     private final OrganizationRepository organizations;
 
     StaffChanges(
@@ -28,7 +33,9 @@ public class StaffChanges {
             StaffAudit staffAudit,
             Audit audit,
             Tenancy tenancy,
+            Event<ApprovalWanted> approvals,
             OrganizationRepository organizations) {
+        this.approvals = approvals;
         this.forwarding = forwarding;
         this.staffAudit = staffAudit;
         this.audit = audit;
@@ -52,27 +59,52 @@ public class StaffChanges {
 
     /** The tenant's audit log gets {@code change.details()} and nothing else of the form. */
     public RestResponse<JsonNode> apply(String org, Change change) {
-        return forwarding.change(
-                org,
-                change,
-                () -> new BothLogs(
-                        staffAudit.begin(org, change.action(), change.form(), change.details()), org, change));
+        return forwarding.change(org, change, () -> new BothLogs(staffAudit.recorder(org, change), org, change));
+    }
+
+    /** What a change has left waiting for a second staff member. */
+    private Optional<String> waiting(String org, Change change, JsonNode answer) {
+        if (change.form() instanceof TenantResource.MarkPaidRequest form && form.amount() != null) {
+            return answer.path("amount_due").asLong() == 0
+                            && holdsAnExcess(org, answer.path("number").asText())
+                    ? Optional.of("An overpayment")
+                    : Optional.empty();
+        }
+        return Optional.of(answer)
+                .filter(credit -> credit.path("state").asText().equals("pending_approval"))
+                .map(credit -> credit.path("origin").asText().equals("prepayment") ? "A prepayment" : "A credit");
+    }
+
+    /** The payment is recorded by now, so a failure here must not fail the request. */
+    private boolean holdsAnExcess(String org, String invoiceNumber) {
+        try {
+            return forwarding
+                    .readJson("/staff/pending-credits")
+                    .path("data")
+                    .valueStream()
+                    .anyMatch(row -> row.path("org_id").asText().equals(org)
+                            && row.at("/credit/reason").asText().endsWith(invoiceNumber));
+        } catch (ProblemException failed) {
+            LOG.warnf("no mail about an overpayment of %s: %s", invoiceNumber, failed.getMessage());
+            return false;
+        }
     }
 
     private final class BothLogs implements Change.Recorder {
-        private final String event;
+        private final Change.Recorder staffLog;
         private final String org;
         private final Change change;
 
-        BothLogs(String event, String org, Change change) {
-            this.event = event;
+        BothLogs(Change.Recorder staffLog, String org, Change change) {
+            this.staffLog = staffLog;
             this.org = org;
             this.change = change;
         }
 
         @Override
         public void succeeded(JsonNode answer) {
-            staffAudit.end(event, true);
+            staffLog.succeeded(answer);
+            waiting(org, change, answer).map(ApprovalWanted::new).ifPresent(approvals::fire);
             // A tenant learns of a credit when it is approved.
             if (UNAPPROVED.contains(answer.path("state").asText())) {
                 return;
@@ -85,9 +117,7 @@ public class StaffChanges {
 
         @Override
         public void failed(ProblemException problem) {
-            if (problem.code().status() < 500) {
-                staffAudit.end(event, false);
-            }
+            staffLog.failed(problem);
         }
     }
 }

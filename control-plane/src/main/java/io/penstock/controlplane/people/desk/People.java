@@ -47,6 +47,13 @@ class People {
                 : Optional.empty();
     }
 
+    /** Those who have had a staff session and are not blocked. Some may have lost the role since. */
+    List<Principal> seenAsStaff() {
+        return tenancy.staff(() -> sql.list(
+                SELECT + " and seen_as_staff and blocked_since is null",
+                row -> read(row).principal()));
+    }
+
     Found get(String id) {
         return find(id).orElseThrow(ProblemException::notFound);
     }

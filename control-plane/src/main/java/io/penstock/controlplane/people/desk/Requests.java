@@ -1,5 +1,6 @@
 package io.penstock.controlplane.people.desk;
 
+import io.penstock.controlplane.commerce.staff.ApprovalWanted;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
@@ -8,6 +9,7 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Clock;
@@ -32,13 +34,16 @@ class Requests {
     private final Sql sql;
     private final Ids ids;
     private final Clock clock;
+    private final Event<ApprovalWanted> approvals;
 
-    Requests(Tenancy tenancy, RequestedActions actions, Sql sql, Ids ids, Clock clock) {
+    Requests(
+            Tenancy tenancy, RequestedActions actions, Sql sql, Ids ids, Clock clock, Event<ApprovalWanted> approvals) {
         this.tenancy = tenancy;
         this.actions = actions;
         this.sql = sql;
         this.ids = ids;
         this.clock = clock;
+        this.approvals = approvals;
     }
 
     /** {@code state} is {@code expired} for a pending request whose time is over. */
@@ -78,6 +83,8 @@ class Requests {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "The same request is waiting for approval already.");
         }
         actions.announce(wanted);
+        approvals.fire(
+                new ApprovalWanted("A request to " + wanted.action().code().replace('_', ' ')));
         return get(id);
     }
 

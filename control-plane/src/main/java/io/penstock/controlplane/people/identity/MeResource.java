@@ -42,6 +42,7 @@ public class MeResource {
     private final PersonActions persons;
     private final Sessions sessions;
     private final SecondFactors factors;
+    private final Users users;
 
     MeResource(
             Identities identities,
@@ -50,7 +51,8 @@ public class MeResource {
             Csrf csrf,
             PersonActions persons,
             Sessions sessions,
-            SecondFactors factors) {
+            SecondFactors factors,
+            Users users) {
         this.identities = identities;
         this.organizations = organizations;
         this.bootstraps = bootstraps;
@@ -58,6 +60,7 @@ public class MeResource {
         this.persons = persons;
         this.sessions = sessions;
         this.factors = factors;
+        this.users = users;
     }
 
     /** The person. */
@@ -118,6 +121,9 @@ public class MeResource {
     public Me me() {
         Identities.Session session = identities.current();
         var who = session.principal();
+        if (session.staff()) {
+            users.seenAsStaff(who);
+        }
         SignIn signIn = who.signIn();
         boolean pending = signIn.secondFactor() == SignIn.SecondFactor.PENDING;
         List<Organizations.Membership> memberships = pending ? List.of() : organizations.memberships(who);

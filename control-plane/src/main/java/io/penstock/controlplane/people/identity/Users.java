@@ -43,6 +43,14 @@ public class Users {
         return principal(sub, email, name, clock.instant());
     }
 
+    void seenAsStaff(Principal who) {
+        tenancy.asSubject(
+                who.sub(),
+                who.userId(),
+                () -> sql.update(
+                        "update app_user set seen_as_staff = true where id = ?1 and not seen_as_staff", who.userId()));
+    }
+
     /** The row follows the claims of an ID token, unless the person changed the profile after {@code issuedAt}. */
     Principal principal(String sub, String email, String name, Instant issuedAt) {
         String fresh = ids.next("usrp");

@@ -130,6 +130,9 @@ final class RestoreRun {
         }
         databases.finish();
         progress.say("Backup " + source.backup().id() + " is restored.");
+        if (databases.hasBilling()) {
+            progress.say("Billing issues and charges nothing until staff release it in the console's staff area.");
+        }
     }
 
     private void settle(Trial trial) {

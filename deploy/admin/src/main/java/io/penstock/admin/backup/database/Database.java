@@ -29,7 +29,9 @@ public record Database(String service, String url, String user, String password)
     public static final String CONTROL_PLANE = "control-plane";
 
     /** In the order in which their snapshots are taken. */
-    private static final List<String> SERVICES = List.of(ACCOUNT_SERVICE, CONTROL_PLANE, "billing", "keycloak");
+    static final String BILLING = "billing";
+
+    private static final List<String> SERVICES = List.of(ACCOUNT_SERVICE, CONTROL_PLANE, BILLING, "keycloak");
 
     private static final Pattern URL =
             Pattern.compile("(?:jdbc:)?postgres(?:ql)?://([^/?@\\s]+)(?:/([^/?\\s]*))?(?:\\?(\\S*))?");

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 
 /** Restores the databases. Each records in its comment how far the restore has come, so that it can be repeated. */
 public final class DatabaseRestore {
@@ -154,11 +155,20 @@ public final class DatabaseRestore {
                         && session.holds("select to_regproc('control_plane.skip_schema_ids') is not null")) {
                     session.run("select control_plane.skip_schema_ids()");
                 }
+                // Billing notices a restore by itself, but needs this for the backup of an earlier release.
+                if (dump.database().equals(Database.BILLING)
+                        && session.holds("select to_regclass('billing.invoice_counter') is not null")) {
+                    session.run("comment on table billing.invoice_counter is 'restored " + UUID.randomUUID() + "'");
+                }
                 mark(session, Stage.DATABASES_RESTORED);
                 session.run("commit");
                 session.run("analyze");
             }
         }
+    }
+
+    public boolean hasBilling() {
+        return dumps.stream().anyMatch(dump -> dump.database().equals(Database.BILLING));
     }
 
     public Trial trial() {
