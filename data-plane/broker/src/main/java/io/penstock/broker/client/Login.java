@@ -24,6 +24,9 @@ import java.util.concurrent.TimeUnit;
  * connection's loop; other threads read the volatile fields.
  */
 public final class Login {
+    /** The control plane must be able to list an account's streams, or no lower limit would reach the organisation. */
+    private static final long MIN_MANAGEMENT_PAYLOAD_BYTES = 128;
+
     /** How far the connection has come. */
     private enum Stage {
         /** CONNECT is awaited. */
@@ -200,11 +203,8 @@ public final class Login {
         if (bound == null || stage != Stage.CONNECTED) {
             return;
         }
-        boolean carriesSchemas = identity.management() && Management.SCHEMAS_CONNECTION.equals(request.name());
         long payload = UserLimits.lowest(
-                UserLimits.lowest(
-                        limits.maxPayload(),
-                        carriesSchemas ? -1 : bound.limits().maxPayload()),
+                UserLimits.lowest(limits.maxPayload(), payloadOf(bound)),
                 context.options().maxPayload());
         int serverSubscriptions = context.options().maxSubscriptions();
         long ofAccount = identity.management()
@@ -216,6 +216,17 @@ public final class Login {
         boolean changed = payload != maxPayload;
         maxPayload = (int) payload;
         connection.limitsChanged(changed && announce);
+    }
+
+    /** The account's payload limit as it applies to this connection; -1 is none. */
+    private long payloadOf(LocalAccount bound) {
+        long limit = bound.limits().maxPayload();
+        if (!identity.management() || limit < 0) {
+            return limit;
+        }
+        return Management.SCHEMAS_CONNECTION.equals(request.name())
+                ? -1
+                : Math.max(limit, MIN_MANAGEMENT_PAYLOAD_BYTES);
     }
 
     private void scheduleExpiry() {

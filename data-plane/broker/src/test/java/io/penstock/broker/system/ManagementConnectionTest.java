@@ -128,17 +128,28 @@ class ManagementConnectionTest {
     void exceedsTheAccountsPayloadLimitOnlyOnTheConnectionForSchemas() throws Exception {
         admitted(tenant(one));
         in(one).updateLimits(new io.penstock.broker.AccountLimits(-1, -1, -1, 4));
+        String large = "x".repeat(129);
         TestingWire schemas = namedForSchemas(user(user, account, managementKey, UserLimits.SCOPED));
         List<TestingWire> others =
                 List.of(admitted(management(one)), namedForSchemas(user(user, account, null, UserLimits.UNLIMITED)));
         for (TestingWire other : others) {
-            other.publish("a", "", "12345");
+            other.publish("a", "", large);
             assertThat(other.next()).contains("Maximum Payload");
         }
         schemas.send("SUB a 1");
         schemas.flush();
-        schemas.publish("a", "", "12345");
-        assertThat(schemas.message().payload()).isEqualTo("12345");
+        schemas.publish("a", "", large);
+        assertThat(schemas.message().payload()).isEqualTo(large);
+    }
+
+    @Test
+    void sendsSmallRequestsWhateverTheAccountsPayloadLimit() throws Exception {
+        admitted(tenant(one));
+        in(one).updateLimits(new io.penstock.broker.AccountLimits(-1, -1, -1, 0));
+        TestingWire control = admitted(management(one));
+        control.send("SUB a 1");
+        control.publish("a", "", "x".repeat(128));
+        assertThat(control.message().payload()).hasSize(128);
     }
 
     private TestingWire namedForSchemas(String jwt) throws Exception {
