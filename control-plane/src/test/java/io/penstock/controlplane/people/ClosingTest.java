@@ -34,6 +34,8 @@ class ClosingTest extends PlanTest {
 
         assertThat(tenant.api().get(org).text("state")).isEqualTo("closed");
         Answer gone = tenant.api().get(tenant.accountPath());
+        assertThat(gone.code()).isEqualTo("not_found");
+        assertThat(gone.text("detail")).doesNotContain("restore");
         assertThat(Instant.parse(gone.text("params.purge_at")))
                 .isBefore(Instant.parse(gone.text("params.deleted_at")).plus(Duration.ofHours(2)));
         bean(DirectoryFeed.class).flush(tenant.org());

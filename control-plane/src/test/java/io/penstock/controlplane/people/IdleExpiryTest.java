@@ -62,7 +62,7 @@ class IdleExpiryTest extends PlanTest {
         expiry.round(IDLE_FOR, Clock.fixed(day(121), ZoneOffset.UTC));
 
         assertThat(isClosed()).isTrue();
-        assertThat(tenant.api().get(tenant.accountPath()).status()).isEqualTo(410);
+        assertThat(tenant.api().get(tenant.accountPath()).status()).isEqualTo(404);
     }
 
     @Test

@@ -19,13 +19,24 @@ public class AccountRepository extends TenantRepository<AccountEntity> {
     public AccountEntity get(Scope scope, String id) {
         AccountEntity row = any(scope, id);
         if (row.deletedAt != null) {
-            throw ProblemException.of(
+            ProblemException gone = isRestorable(row)
+                    ? ProblemException.of(
                             ErrorCode.DELETED_RECOVERABLE,
                             "The account is deleted. POST /v1/accounts/" + id + "/actions/restore brings it back.")
-                    .param("deleted_at", ApiJson.format(row.deletedAt))
+                    : ProblemException.of(ErrorCode.NOT_FOUND, "The account is deleted for good.");
+            throw gone.param("deleted_at", ApiJson.format(row.deletedAt))
                     .param("purge_at", ApiJson.format(row.purgeAt));
         }
         return row;
+    }
+
+    private boolean isRestorable(AccountEntity row) {
+        return "deleted".equals(row.state)
+                && getEntityManager()
+                        .createNativeQuery("select 1 from organization where id = ?1 and state = 'closed'")
+                        .setParameter(1, row.orgId)
+                        .getResultList()
+                        .isEmpty();
     }
 
     /** The account, deleted or not, else 404. */
