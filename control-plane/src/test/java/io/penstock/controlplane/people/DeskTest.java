@@ -148,6 +148,36 @@ class DeskTest extends PlanTest {
     }
 
     @Test
+    void ownersHearOfAnOverrideAndOfItsRemoval() {
+        String override = path + "/overrides/streams";
+        billing.on("PUT", ".*/overrides/.*", _ -> TestingBilling.json(200, BillingSamples.sample("LimitOverride")));
+        billing.on("DELETE", ".*/overrides/.*", _ -> TestingBilling.noContent());
+
+        succeeded(staff.call("PUT", override, Map.of("value", 1200, "note", "ticket"), Map.of()));
+        assertThat(mailAbout(tenant.email(), "has changed").getText())
+                .contains("streams to 1,200")
+                .doesNotContain("ticket");
+        succeeded(staff.delete(override));
+        assertThat(mailAbout(tenant.email(), "applies again").getText()).contains("streams");
+    }
+
+    @Test
+    void anOverrideOfTheMessageSizeThatNoNodeCarriesIsRefused() {
+        Map<String, ?> tooLarge = Map.of("value", (8 << 20) + 1, "note", "ticket");
+
+        assertThat(staff.call("PUT", path + "/overrides/payload_bytes", tooLarge, Map.of())
+                        .text("invalid_parameters.0.reason"))
+                .startsWith("at most 8 MiB");
+    }
+
+    @Test
+    void theTenantsLimitsShowAHold() {
+        assertThat(limits(tenant).path("held").asBoolean(true)).isFalse();
+        hold();
+        assertThat(limits(tenant).path("held").asBoolean()).isTrue();
+    }
+
+    @Test
     void aHeldTenantDeletesNothingByAnyRouteAndStaysSuspended() {
         String machine = tenant.api()
                 .post("/v1/orgs/" + tenant.org() + "/service-accounts", Map.of("name", "ci"))
@@ -230,7 +260,7 @@ class DeskTest extends PlanTest {
 
         assertThat(decide(second, request, "approve").text("state")).isEqualTo("approved");
         assertThat(tenant.api().get("/v1/orgs/" + tenant.org()).text("state")).isEqualTo("closed");
-        assertThat(tenant.api().get(tenant.accountPath()).status()).isEqualTo(410);
+        assertThat(tenant.api().get(tenant.accountPath()).status()).isEqualTo(404);
         assertThat(mailAbout(tenant.email(), "was closed").getText())
                 .contains("Penstock staff")
                 .doesNotContain("staff.test");

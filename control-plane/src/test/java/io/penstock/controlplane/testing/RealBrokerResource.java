@@ -29,6 +29,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private static volatile int nodePort;
+    private static volatile int leafPort;
     private static volatile Path resolverFolder;
     private static volatile ServerProcess broker;
 
@@ -38,6 +39,14 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
 
     public static String nodeUrl() {
         return "nats://127.0.0.1:" + nodePort;
+    }
+
+    public static int nodePort() {
+        return nodePort;
+    }
+
+    public static int leafPort() {
+        return leafPort;
     }
 
     /** The claims that the node has stored for an account. */
@@ -83,6 +92,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
             Path folder = Files.createTempDirectory("penstock-real");
             int servicePort = ServerProcess.freePort();
             nodePort = ServerProcess.freePort();
+            leafPort = ServerProcess.freePort();
             database = EmbeddedPostgres.builder()
                     .setPort(ServerProcess.freePort())
                     .setPGStartupWait(Duration.ofMinutes(2))
@@ -147,6 +157,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
                 : "";
         Path file = Files.writeString(folder.resolve("node.conf"), """
                 listen: "127.0.0.1:%d"
+                leafnodes { listen: "127.0.0.1:%d" }
                 include "bootstrap/operator.conf"
                 authorization { timeout: 10 }
                 max_payload: 8MB
@@ -155,6 +166,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
                 %s
                 """.formatted(
                         nodePort,
+                        leafPort,
                         folder.resolve("jwt"),
                         folder.resolve("js"),
                         Files.createDirectory(folder.resolve("archive")),

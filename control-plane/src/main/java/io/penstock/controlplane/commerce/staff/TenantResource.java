@@ -21,6 +21,8 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Staff;
+import io.penstock.controlplane.tenants.account.NodePayload;
+import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -63,13 +65,21 @@ public class TenantResource {
     private final Tenancy tenancy;
     private final StaffHolds holds;
     private final MailQueue mails;
+    private final NodePayload nodes;
 
-    TenantResource(Forwarding forwarding, StaffChanges changes, Tenancy tenancy, StaffHolds holds, MailQueue mails) {
+    TenantResource(
+            Forwarding forwarding,
+            StaffChanges changes,
+            Tenancy tenancy,
+            StaffHolds holds,
+            MailQueue mails,
+            NodePayload nodes) {
         this.forwarding = forwarding;
         this.changes = changes;
         this.tenancy = tenancy;
         this.holds = holds;
         this.mails = mails;
+        this.nodes = nodes;
     }
 
     /** Why a tenant is suspended. */
@@ -343,7 +353,19 @@ public class TenantResource {
         Map<String, Object> details = new HashMap<>(Map.of("limit", limit, "value", form.value()));
         details.put("expires_at", form.expiresAt());
         String path = changes.path(org, "overrides", limit);
-        return changes.apply(org, new Change("PUT", path, "limit_override.set", form, details));
+        if (limit.equals(Limit.PAYLOAD_BYTES.code())) {
+            nodes.require("value", form.value());
+        }
+        RestResponse<JsonNode> answer =
+                changes.apply(org, new Change("PUT", path, "limit_override.set", form, details));
+        mailOwners(
+                org,
+                "A limit of your Penstock organisation has changed",
+                "Our staff have set the limit " + limit + " to "
+                        + (form.value() < 0 ? "unlimited" : String.format(Locale.ROOT, "%,d", form.value()))
+                        + (form.expiresAt() == null ? "" : ", until " + form.expiresAt())
+                        + ". Your accounts follow it, and nothing is deleted.");
+        return answer;
     }
 
     @DELETE
@@ -352,7 +374,13 @@ public class TenantResource {
     @Endpoint(id = "deleteLimitOverride", summary = "Return to the plan's limit")
     public RestResponse<JsonNode> deleteOverride(@PathParam("org") String org, @PathParam("limit") String limit) {
         String path = changes.path(org, "overrides", limit);
-        return changes.apply(org, new Change("DELETE", path, "limit_override.removed", null, Map.of("limit", limit)));
+        RestResponse<JsonNode> answer =
+                changes.apply(org, new Change("DELETE", path, "limit_override.removed", null, Map.of("limit", limit)));
+        mailOwners(
+                org,
+                "Your Penstock plan's limit applies again",
+                "The limit " + limit + " is your plan's again. Your accounts follow it, and nothing is deleted.");
+        return answer;
     }
 
     @POST

@@ -109,16 +109,17 @@ public class PlanFitting implements DueHandler {
         List<Drafted> all = drafts(scope, Map.of());
         Allowance from = Allowance.of(event.from());
         Allowance to = Allowance.of(event.to());
-        boolean overridden = from.plan().equals(to.plan());
-        if (overridden) {
-            // Accounts grow back when a lowering override ends. What an override adds is the tenant's to hand out.
-            grow(all, from.lowered(), to.lowered(), AccountShare.of(AccountLimits.initial()));
-        } else {
-            grow(all, from, to, Amounts.NONE);
-        }
+        boolean wasCut = all.stream().anyMatch(one -> !views.cuts(one.row()).isEmpty());
+        grow(all, from, to);
         all.forEach(one -> store(scope, one, event.to()));
-        boolean otherPlan = !event.from().plan().key().equals(event.to().plan().key());
-        if ((otherPlan || overridden) && from.allowed().exceeds(to.allowed())) {
+        // Only on a smaller version of its own plan does a tenant keep what it has.
+        boolean otherVersion =
+                event.from().plan().key().equals(event.to().plan().key())
+                        && !from.plan().equals(to.plan());
+        boolean lowered = Stream.of(Limit.values())
+                .anyMatch(limit ->
+                        to.allowed().get(limit) < from.allowed().get(limit) && (!otherVersion || to.lowers(limit)));
+        if (lowered || wasCut) {
             due.add(scope, KIND, scope.orgId(), "", clock.instant());
         }
     }
@@ -134,7 +135,7 @@ public class PlanFitting implements DueHandler {
         tenancy.runAs(task.orgId(), scope -> {
             Entitlement entitlement = pool.room(scope).entitlement();
             List<Drafted> all = drafts(scope, measured);
-            shrink(all, Allowance.of(entitlement).allowed());
+            shrink(all, Allowance.of(entitlement));
             all.forEach(one -> store(scope, one, entitlement));
             return null;
         });
@@ -165,9 +166,9 @@ public class PlanFitting implements DueHandler {
     public List<AccountLimitChange> preview(Scope scope, Allowance target, Map<String, AccountUse.Use> measured) {
         Allowance present = present(scope);
         List<Drafted> all = drafts(scope, measured);
-        grow(all, present, target, Amounts.NONE);
+        grow(all, present, target);
         if (present.allowed().exceeds(target.allowed())) {
-            shrink(all, target.allowed());
+            shrink(all, target);
         }
         return all.stream()
                 .filter(one -> one.row().deletedAt == null
@@ -193,23 +194,38 @@ public class PlanFitting implements DueHandler {
         return Allowance.of(pool.room(scope).entitlement());
     }
 
-    private void grow(List<Drafted> all, Allowance from, Allowance to, Amounts least) {
-        Amounts handedOut = all.stream().map(one -> shares.share(one.row())).reduce(Amounts.NONE, Amounts::plus);
-        Resizing.grow(live(all), from, new Allowance(to.plan(), nodes.cap(to.allowed())), handedOut, least);
+    private void grow(List<Drafted> all, Allowance from, Allowance to) {
+        Allowance capped = new Allowance(to.plan(), nodes.cap(to.allowed()));
+        all.forEach(one -> one.draft().uncut(limit -> !to.lowers(limit), to.allowed()));
+        Resizing.refill(live(all), from, capped, handedOut(all));
+        Resizing.grow(live(all), from, capped, handedOut(all));
     }
 
-    private void shrink(List<Drafted> all, Amounts allowed) {
-        Resizing.shrink(live(all), allowed);
+    /** What the accounts take of the pool with their drafted limits, holds included. */
+    private Amounts handedOut(List<Drafted> all) {
+        return all.stream()
+                .map(one -> shares.share(one.row())
+                        .max(
+                                one.row().deletedAt == null
+                                        ? AccountShare.of(one.draft().after())
+                                        : Amounts.NONE))
+                .reduce(Amounts.NONE, Amounts::plus);
+    }
+
+    /** Starts from the limits without earlier cuts, so that an override which has risen gives room back. */
+    private void shrink(List<Drafted> all, Allowance allowance) {
+        Amounts allowed = allowance.allowed();
+        all.forEach(one -> one.draft().uncut(_ -> true, allowed));
+        Resizing.shrink(live(all), allowance);
         // A deleted account cannot be edited, so with limits above the plan's it could never be restored.
         Amounts usual = AccountShare.of(AccountLimits.initial());
         for (Drafted one : all) {
             if (one.row().deletedAt != null
-                    && AccountShare.of(one.draft().before()).exceeds(allowed)) {
+                    && AccountShare.of(one.draft().after()).exceeds(allowed)) {
                 Amounts modest = usual.max(shares.share(one.row()));
-                Resizing.shrink(
-                        List.of(one.draft()),
-                        Amounts.of(limit ->
-                                Math.min(allowed.get(limit), limit.pooled() ? modest.get(limit) : Amounts.UNLIMITED)));
+                Amounts most = Amounts.of(
+                        limit -> Math.min(allowed.get(limit), limit.pooled() ? modest.get(limit) : Amounts.UNLIMITED));
+                Resizing.shrink(List.of(one.draft()), new Allowance(most, most));
             }
         }
     }
@@ -245,6 +261,7 @@ public class PlanFitting implements DueHandler {
         return new LimitsDraft(
                 limits,
                 ChosenLimits.of(row),
+                views.cuts(row),
                 inUse,
                 measured,
                 sharing.imports(row.id).size(),
@@ -255,11 +272,16 @@ public class PlanFitting implements DueHandler {
         AccountEntity row = one.row();
         AccountLimits before = one.draft().before();
         AccountLimits after = one.draft().after();
-        if (after.equals(before)) {
+        List<LimitsDraft.Cut> cuts = one.draft().cuts(Allowance.of(cause));
+        if (after.equals(before) && cuts.equals(views.cuts(row))) {
             return;
         }
         // The pool's lock guards the limits, but not the row's other columns.
         accounts.getEntityManager().refresh(row, LockModeType.PESSIMISTIC_WRITE);
+        row.cutLimits = json.valueToTree(cuts).toString();
+        if (after.equals(before)) {
+            return;
+        }
         if (row.deletedAt == null && AccountShare.of(before).exceeds(AccountShare.of(after))) {
             shares.holdShare(scope, row);
         }

@@ -9,8 +9,7 @@ import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.AccountViews;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
@@ -21,11 +20,9 @@ import java.util.Map;
 /** What accounts offer. Runs in its caller's transaction. */
 @ApplicationScoped
 public class Exports {
-    /** Exports, or imports, of one account whatever its limits. Nodes hold each import against all exports. */
-    static final int MAX_SHARES = 1_000;
-
     private final AccountRepository accounts;
     private final AccountViews accountViews;
+    private final SharingRoom room;
     private final ExportRepository exports;
     private final ShareRepository shares;
     private final AccountSharing sharing;
@@ -38,6 +35,7 @@ public class Exports {
     Exports(
             AccountRepository accounts,
             AccountViews accountViews,
+            SharingRoom room,
             ExportRepository exports,
             ShareRepository shares,
             AccountSharing sharing,
@@ -48,6 +46,7 @@ public class Exports {
             Clock clock) {
         this.accounts = accounts;
         this.accountViews = accountViews;
+        this.room = room;
         this.exports = exports;
         this.shares = shares;
         this.sharing = sharing;
@@ -61,7 +60,7 @@ public class Exports {
     Outcome<ExportResource.Export> create(Scope scope, String accountId, ExportResource.ExportCreate form) {
         AccountEntity account = accounts.get(scope, accountId);
         List<ExportEntity> others = sharing.exports(accountId);
-        refuseOverLimit("exports", accountViews.limits(account).exports(), others.size(), 1);
+        room.require(account, Limit.EXPORTS, others.size(), 1);
         ExportEntity row = new ExportEntity();
         row.id = ids.next("exp");
         row.orgId = scope.orgId();
@@ -191,16 +190,6 @@ public class Exports {
     private static void latency(ExportEntity row, ExportResource.ServiceLatency latency) {
         row.latencySampling = latency == null ? null : latency.sampling();
         row.latencySubject = latency == null ? null : latency.subject();
-    }
-
-    static void refuseOverLimit(String what, long ofAccount, int count, int added) {
-        long limit = ofAccount < 0 ? MAX_SHARES : Math.min(ofAccount, MAX_SHARES);
-        if (count + added > limit) {
-            String has = added == 1 ? " and has them." : " and has " + count + "; a stream share takes " + added + ".";
-            throw ProblemException.of(ErrorCode.BROKER_REJECTED, "The account may have " + limit + " " + what + has)
-                    .param("limit", what)
-                    .param("maximum", limit);
-        }
     }
 
     ExportResource.Export view(ExportEntity row) {

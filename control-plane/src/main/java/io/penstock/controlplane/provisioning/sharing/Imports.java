@@ -11,6 +11,7 @@ import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.AccountViews;
+import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 public class Imports {
 
     private final AccountRepository accounts;
-    private final AccountViews accountViews;
+    private final SharingRoom room;
     private final ExportRepository exports;
     private final ShareRepository shares;
     private final ImportRepository imports;
@@ -41,7 +42,7 @@ public class Imports {
 
     Imports(
             AccountRepository accounts,
-            AccountViews accountViews,
+            SharingRoom room,
             ExportRepository exports,
             ShareRepository shares,
             ImportRepository imports,
@@ -52,7 +53,7 @@ public class Imports {
             Ids ids,
             Clock clock) {
         this.accounts = accounts;
-        this.accountViews = accountViews;
+        this.room = room;
         this.exports = exports;
         this.shares = shares;
         this.imports = imports;
@@ -67,7 +68,7 @@ public class Imports {
     Outcome<ImportResource.Import> create(Scope scope, String accountId, ImportResource.ImportCreate form) {
         AccountEntity account = accounts.get(scope, accountId);
         List<ImportEntity> others = sharing.imports(accountId);
-        Exports.refuseOverLimit("imports", accountViews.limits(account).imports(), others.size(), 1);
+        room.require(account, Limit.IMPORTS, others.size(), 1);
         ImportEntity row = new ImportEntity();
         row.id = ids.next("imp");
         row.orgId = scope.orgId();

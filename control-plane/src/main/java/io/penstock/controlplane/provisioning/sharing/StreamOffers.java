@@ -6,7 +6,7 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
-import io.penstock.controlplane.tenants.account.AccountViews;
+import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -19,7 +19,7 @@ import java.util.Map;
 @ApplicationScoped
 class StreamOffers {
     private final AccountRepository accounts;
-    private final AccountViews accountViews;
+    private final SharingRoom room;
     private final StreamShareRepository shares;
     private final AccountSharing sharing;
     private final AccountTouch accountTouch;
@@ -27,13 +27,13 @@ class StreamOffers {
 
     StreamOffers(
             AccountRepository accounts,
-            AccountViews accountViews,
+            SharingRoom room,
             StreamShareRepository shares,
             AccountSharing sharing,
             AccountTouch accountTouch,
             Clock clock) {
         this.accounts = accounts;
-        this.accountViews = accountViews;
+        this.room = room;
         this.shares = shares;
         this.sharing = sharing;
         this.accountTouch = accountTouch;
@@ -94,7 +94,7 @@ class StreamOffers {
         accountTouch.touch(scope.orgId(), account.id);
         List<ImportEntity> others = sharing.imports(account.id);
         List<ImportEntity> added = StreamShareSubjects.imports(row);
-        Exports.refuseOverLimit("imports", accountViews.limits(account).imports(), others.size(), added.size());
+        room.require(account, Limit.IMPORTS, others.size(), added.size());
         added.forEach(one -> SharingRules.check(one, others));
     }
 

@@ -5,9 +5,9 @@ import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.tenants.account.AccountEntity;
-import io.penstock.controlplane.tenants.account.AccountLimits;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.AccountViews;
+import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -23,6 +23,7 @@ import java.util.Optional;
 class StreamShares {
     private final AccountRepository accounts;
     private final AccountViews accountViews;
+    private final SharingRoom room;
     private final StreamShareRepository shares;
     private final AccountSharing sharing;
     private final ShareTargets targets;
@@ -34,6 +35,7 @@ class StreamShares {
     StreamShares(
             AccountRepository accounts,
             AccountViews accountViews,
+            SharingRoom room,
             StreamShareRepository shares,
             AccountSharing sharing,
             ShareTargets targets,
@@ -43,6 +45,7 @@ class StreamShares {
             Clock clock) {
         this.accounts = accounts;
         this.accountViews = accountViews;
+        this.room = room;
         this.shares = shares;
         this.sharing = sharing;
         this.targets = targets;
@@ -151,8 +154,8 @@ class StreamShares {
     }
 
     private void requireRoom(Scope scope, StreamShareEntity row) {
-        AccountLimits limits = accountViews.limits(accounts.get(scope, row.accountId));
-        if (!limits.wildcardExports()) {
+        AccountEntity account = accounts.get(scope, row.accountId);
+        if (!accountViews.limits(account).wildcardExports()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT, "A stream share needs the account's limit wildcard_exports to be true.");
         }
@@ -164,7 +167,7 @@ class StreamShares {
         }
         List<ExportEntity> others = sharing.exports(row.accountId);
         List<ExportEntity> added = StreamShareSubjects.exports(row);
-        Exports.refuseOverLimit("exports", limits.exports(), others.size(), added.size());
+        room.require(account, Limit.EXPORTS, others.size(), added.size());
         added.forEach(export -> SharingRules.check(export, others, true));
     }
 

@@ -35,6 +35,9 @@ public class AccountEntity extends TenantEntity {
     /** See {@link ChosenLimits}. */
     public String chosenLimits = "";
 
+    /** JSON list of {@link LimitsDraft.Cut}. */
+    public String cutLimits = "[]";
+
     /** The account's own rates. */
     public RateLimits rateLimits = RateLimits.NONE;
 

@@ -60,7 +60,7 @@ public class AccountPool implements PooledAccounts {
     /** Checks an account before its row is written, and gives it the restriction of its project. */
     void admit(Room room, AccountEntity row) {
         room.requireShare(row.id, Amounts.NONE, share(row));
-        nodes.require(views.limits(row).payloadBytes());
+        nodes.require("limits.payload_bytes", views.limits(row).payloadBytes());
         room.requireFewDeleted();
         setRates(room, row, RateLimits.NONE, row.rateLimits);
         row.restriction = room.entitlement().restrictionOf(row.projectId);
@@ -84,7 +84,7 @@ public class AccountPool implements PooledAccounts {
         Amounts after = wanted.max(before.pooled());
         room.requireShare(row.id, before, after);
         if (next.payloadBytes() != old.payloadBytes()) {
-            nodes.require(next.payloadBytes());
+            nodes.require("limits.payload_bytes", next.payloadBytes());
         }
         if (row.held == null && !(pool.exists() && (after.exceeds(wanted) || AccountUse.lowersJetStream(old, next)))) {
             return;

@@ -15,6 +15,8 @@ import java.util.List;
 public class AccountViews {
     private static final TypeReference<List<SubjectMapping>> MAPPINGS = new TypeReference<>() {};
 
+    private static final TypeReference<List<LimitsDraft.Cut>> CUTS = new TypeReference<>() {};
+
     private final ObjectMapper json;
     private final AccountRegions regions;
 
@@ -53,6 +55,14 @@ public class AccountViews {
             return json.treeToValue(stored.put(Limit.ARCHIVE_BYTES.code(), row.archiveBytes), AccountLimits.class);
         } catch (JsonProcessingException damaged) {
             throw new IllegalStateException("stored limits cannot be read", damaged);
+        }
+    }
+
+    public List<LimitsDraft.Cut> cuts(AccountEntity row) {
+        try {
+            return json.readValue(row.cutLimits, CUTS);
+        } catch (JsonProcessingException damaged) {
+            throw new IllegalStateException("stored cuts cannot be read", damaged);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.account;
 
+import io.penstock.controlplane.tenants.plan.Allowance;
 import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Limit;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** One account's limits while {@link Resizing} changes them. */
@@ -22,6 +24,9 @@ public final class LimitsDraft {
     private static final List<Limit> JETSTREAM =
             List.of(Limit.MEMORY_BYTES, Limit.STORAGE_BYTES, Limit.STREAMS, Limit.CONSUMERS, Limit.MAX_ACK_PENDING);
 
+    /** A limit that an override has lowered. The cut is void once the limit is no longer {@code to}: the tenant has set it since. */
+    public record Cut(String tier, String limit, long from, long to) {}
+
     /** One limit of the account or of one tier. Amounts count every replica, as the pool does. */
     static final class Slot {
         final Limit limit;
@@ -29,7 +34,12 @@ public final class LimitsDraft {
         final boolean follows;
         final long inUse;
         final long before;
+        /** Whether these are the only bytes of the account or tier. */
+        final boolean onlyBytes;
+
         long amount;
+        /** The amount without the override that lowers it. */
+        long uncut;
 
         private Slot(Limit limit, String tier, boolean follows, Amounts inUse, Amounts share) {
             this.limit = limit;
@@ -37,7 +47,9 @@ public final class LimitsDraft {
             this.follows = follows;
             this.inUse = inUse.get(limit);
             this.before = share.get(limit);
+            this.onlyBytes = limit == Limit.MEMORY_BYTES && share.get(Limit.STORAGE_BYTES) == 0;
             this.amount = before;
+            this.uncut = before;
         }
 
         int weight() {
@@ -52,7 +64,7 @@ public final class LimitsDraft {
 
     /** @param used whether the account has streams, or clients can connect to it */
     public LimitsDraft(
-            AccountLimits before, Set<Limit> chosen, boolean used, AccountUse.Use use, long imports, long exports) {
+            AccountLimits before, Set<Limit> chosen, List<Cut> cuts, boolean used, AccountUse.Use use, long imports, long exports) {
         this.before = before;
         this.used = used;
         this.inUse = AccountShare.inUse(use)
@@ -74,6 +86,29 @@ public final class LimitsDraft {
                         limit -> slots.add(new Slot(limit, tier, flat && !chosen.contains(limit), taken, ofTier)));
             });
         }
+        for (Cut cut : cuts) {
+            slots.stream()
+                    .filter(slot -> slot.tier.equals(cut.tier())
+                            && slot.limit.code().equals(cut.limit())
+                            && slot.before == cut.to())
+                    .forEach(slot -> slot.uncut = cut.from());
+        }
+    }
+
+    /** Undoes the cuts of these limits, up to {@code most}. */
+    public void uncut(Predicate<Limit> limits, Amounts most) {
+        slots.stream()
+                .filter(slot -> limits.test(slot.limit))
+                .forEach(slot -> slot.amount = Math.max(slot.amount, Math.min(slot.uncut, most.get(slot.limit))));
+    }
+
+    /** What the overrides now take from the account. */
+    public List<Cut> cuts(Allowance allowance) {
+        return slots.stream()
+                .filter(slot -> allowance.lowers(slot.limit) && slot.amount < slot.uncut)
+                .map(slot ->
+                        new Cut(slot.tier, slot.limit.code(), slot.uncut, slot.amount - slot.amount % slot.weight()))
+                .toList();
     }
 
     boolean isUsed() {

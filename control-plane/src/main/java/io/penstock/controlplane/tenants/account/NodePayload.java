@@ -26,10 +26,10 @@ public class NodePayload {
     }
 
     /** Refuses a limit that no client could reach. -1 follows the nodes. */
-    void require(long payloadBytes) {
+    public void require(String field, long payloadBytes) {
         if (payloadBytes > maxBytes) {
             throw ProblemException.invalid(
-                    "limits.payload_bytes",
+                    field,
                     "max",
                     "at most " + Limit.PAYLOAD_BYTES.quantity(maxBytes)
                             + ", the largest message that this service's nodes carry; put larger data into an object bucket");

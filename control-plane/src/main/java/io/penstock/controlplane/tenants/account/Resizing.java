@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** The rules by which accounts follow a change of plan. They change nothing but the drafts. */
+/** The rules by which accounts follow a change of plan or of overrides. They change nothing but the drafts. */
 public final class Resizing {
     private static final long MIB = 1L << 20;
     private static final long GIB = 1L << 30;
@@ -16,14 +16,13 @@ public final class Resizing {
     private Resizing() {}
 
     /**
-     * Raises the limits that the tenant never set. A ceiling becomes the plan's. The accounts in use share half of what a pool
-     * gains. An unused account only rises to what a new one would get.
+     * Raises the limits that the tenant never set. A ceiling becomes the allowed one. The accounts in use share half of what a
+     * pool gains. An unused account only rises to what a new one would get.
      *
      * @param handedOut what all accounts take of the pool now, holds included
-     * @param least what such a limit is raised to in any case, as far as the gain goes
      */
-    public static void grow(List<LimitsDraft> drafts, Allowance from, Allowance to, Amounts handedOut, Amounts least) {
-        Amounts gained = to.plan().above(from.plan());
+    public static void grow(List<LimitsDraft> drafts, Allowance from, Allowance to, Amounts handedOut) {
+        Amounts gained = to.raised().above(from.raised());
         Amounts free = to.allowed().above(handedOut);
         // An unlimited plan raises no other limit, but an archive limit of 0 would keep the feature off.
         if (gained.get(Limit.ARCHIVE_BYTES) == Amounts.UNLIMITED
@@ -33,50 +32,65 @@ public final class Resizing {
                     .forEach(slot -> slot.amount = Amounts.UNLIMITED);
         }
         for (Limit limit : Limit.values()) {
-            if (gained.get(limit) == 0) {
+            if (gained.get(limit) == 0 || to.plan().get(limit) == Amounts.UNLIMITED) {
                 continue;
             }
-            boolean unlimited = gained.get(limit) == Amounts.UNLIMITED;
-            if (limit.pooled()) {
-                growPool(drafts, limit, Math.min(gained.get(limit), free.get(limit)), unlimited, least.get(limit));
-                continue;
-            }
-            long ceiling = Math.min(to.plan().get(limit), to.allowed().get(limit));
-            for (Slot slot : following(drafts, limit)) {
-                slot.amount = Math.max(slot.amount, unlimited ? Math.min(least.get(limit), ceiling) : ceiling);
+            long room = Math.min(gained.get(limit), free.get(limit));
+            if (limit.pooled() && room != Amounts.UNLIMITED) {
+                growPool(drafts, limit, room);
+            } else {
+                long allowed = to.allowed().get(limit);
+                following(drafts, limit).forEach(slot -> slot.amount = Math.max(slot.amount, allowed));
             }
         }
     }
 
-    private static void growPool(List<LimitsDraft> drafts, Limit limit, long room, boolean unlimited, long least) {
+    private static void growPool(List<LimitsDraft> drafts, Limit limit, long room) {
         List<Slot> all = following(drafts, limit);
         List<Slot> used = following(drafts.stream().filter(LimitsDraft::isUsed).toList(), limit);
         long rest = room;
         for (Slot slot : all) {
             if (!used.contains(slot)) {
-                long wanted = unlimited ? least : Math.max(least, DefaultLimits.usual(limit));
-                long gain = Math.clamp(wanted - slot.amount, 0, room / all.size());
+                long gain = Math.clamp(DefaultLimits.usual(limit) - slot.amount, 0, room / all.size());
                 slot.amount += gain;
                 rest -= gain;
             }
         }
         for (Slot slot : used) {
-            long most = Amounts.sum(slot.amount, rest / used.size());
-            long share =
-                    unlimited ? 0 : rounded(limit, Amounts.sum(slot.amount, Math.min(room / 2, rest) / used.size()));
-            slot.amount = Math.max(slot.amount, Math.max(share, Math.min(least, most)));
+            long share = rounded(limit, Amounts.sum(slot.amount, Math.min(room / 2, rest) / used.size()));
+            slot.amount = Math.max(slot.amount, share);
         }
     }
 
-    private static List<Slot> following(List<LimitsDraft> drafts, Limit limit) {
-        return slots(drafts, limit).stream().filter(slot -> slot.follows).toList();
+    /**
+     * Where a lowering override has ended or risen, raises the limits that the tenant never set to a new account's, as far as the
+     * pool goes. An account that was made under the override has no cut to undo.
+     */
+    public static void refill(List<LimitsDraft> drafts, Allowance from, Allowance to, Amounts handedOut) {
+        Amounts usual = AccountShare.of(AccountLimits.initial());
+        Amounts free = to.allowed().above(handedOut);
+        for (Limit limit : Limit.values()) {
+            long most = to.lowered().get(limit);
+            if (!from.lowers(limit) || most <= from.allowed().get(limit)) {
+                continue;
+            }
+            List<Slot> following = following(drafts, limit);
+            for (Slot slot : following) {
+                long raised = limit.pooled()
+                        ? Math.min(usual.get(limit), Amounts.sum(slot.amount, free.get(limit) / following.size()))
+                        : Math.min(
+                                to.plan().get(limit) == Amounts.UNLIMITED ? usual.get(limit) : most,
+                                to.allowed().get(limit));
+                slot.amount = Math.max(slot.amount, raised);
+            }
+        }
     }
 
-    /** Lowers limits until they fit into {@code allowed}. Unused room goes first, from the accounts that have most of it. */
-    public static void shrink(List<LimitsDraft> drafts, Amounts allowed) {
+    /** Lowers limits until they fit into what is allowed. Unused room goes first, from the accounts that have most of it. */
+    public static void shrink(List<LimitsDraft> drafts, Allowance allowance) {
         for (Limit limit : Limit.values()) {
             List<Slot> slots = slots(drafts, limit);
-            long most = allowed.get(limit);
+            long most = allowance.allowed().get(limit);
             if (!limit.pooled()) {
                 // Claims with more imports or exports than their limit cannot be signed.
                 slots.forEach(slot ->
@@ -85,6 +99,9 @@ public final class Resizing {
                 ToLongFunction<Slot> needed = slot -> Math.min(slot.amount, Math.max(slot.inUse, least(slot)));
                 if (sum(slots, needed) <= most) {
                     divide(slots, most, needed, slot -> slot.amount);
+                } else if (allowance.lowers(limit) && limit != Limit.CONNECTIONS) {
+                    // What is in use stays and already exceeds the override, so no account gets room for more.
+                    divide(slots, most, Resizing::least, needed);
                 } else {
                     // Half of the pool is divided evenly, so that an idle account stays usable.
                     ToLongFunction<Slot> even =
@@ -111,13 +128,17 @@ public final class Resizing {
     private static long least(Slot slot) {
         return switch (slot.limit) {
             case STREAMS, CONSUMERS, MAX_ACK_PENDING, STORAGE_BYTES -> Math.min(slot.amount, slot.weight());
-            default -> 0;
+            default -> slot.onlyBytes ? Math.min(slot.amount, slot.weight()) : 0;
         };
     }
 
     private static long rounded(Limit limit, long amount) {
         boolean size = limit == Limit.STORAGE_BYTES || limit == Limit.MEMORY_BYTES || limit == Limit.ARCHIVE_BYTES;
         return size ? amount - amount % (amount >= GIB ? GIB : MIB) : amount;
+    }
+
+    private static List<Slot> following(List<LimitsDraft> drafts, Limit limit) {
+        return slots(drafts, limit).stream().filter(slot -> slot.follows).toList();
     }
 
     private static List<Slot> slots(List<LimitsDraft> drafts, Limit limit) {

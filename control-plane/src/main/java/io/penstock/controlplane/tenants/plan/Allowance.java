@@ -6,8 +6,18 @@ public record Allowance(Amounts plan, Amounts allowed) {
         return new Allowance(Amounts.fromWire(entitlement.planLimits()), entitlement.allowed());
     }
 
-    /** The same, with the overrides that lower a limit counted as part of the plan. */
-    public Allowance lowered() {
-        return new Allowance(Amounts.of(limit -> Math.min(plan.get(limit), allowed.get(limit))), allowed);
+    /** Whether an override holds the limit below the plan's. */
+    public boolean lowers(Limit limit) {
+        return allowed.get(limit) < plan.get(limit);
+    }
+
+    /** The plan's limits with only the overrides that lower them. */
+    public Amounts lowered() {
+        return Amounts.of(limit -> Math.min(plan.get(limit), allowed.get(limit)));
+    }
+
+    /** The plan's limits with only the overrides that raise them. */
+    public Amounts raised() {
+        return plan.max(allowed);
     }
 }

@@ -7,6 +7,7 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.StaffHolds;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;
@@ -28,11 +29,13 @@ public class LimitsResource {
     private final Caller caller;
     private final Pool pool;
     private final PooledAccounts accounts;
+    private final StaffHolds holds;
 
-    LimitsResource(Caller caller, Pool pool, PooledAccounts accounts) {
+    LimitsResource(Caller caller, Pool pool, PooledAccounts accounts, StaffHolds holds) {
         this.caller = caller;
         this.pool = pool;
         this.accounts = accounts;
+        this.holds = holds;
     }
 
     /** {@code plan} is null without billing; {@code enforcing} is true until the broker has a changed restriction. */
@@ -42,6 +45,10 @@ public class LimitsResource {
             Entitlement.PlanRef plan,
 
             Standing standing,
+
+            @Doc("True while staff hold the organisation: nothing can be changed or deleted, and nothing expires.")
+            boolean held,
+
             @Doc("Only projects that the caller may see.") List<Entitlement.ProjectRestriction> projectRestrictions,
 
             @Doc("True until the broker has received a changed restriction.")
@@ -128,6 +135,7 @@ public class LimitsResource {
         return new Limits(
                 pool.exists() ? entitlement.plan() : null,
                 entitlement.standing(),
+                holds.isHeld(scope.orgId()),
                 projects,
                 accounts.enforcing(scope),
                 lines,

@@ -33,14 +33,16 @@ public final class Room {
 
     /**
      * The default for one limit of an account: {@code usual} if that fits, else the account's part of what the others have left.
-     * A ceiling is the plan's, if the plan has one.
+     * A ceiling is the plan's or its override, if the plan has one.
      *
      * @param weight how many times the value counts against the pool
      */
     public long fit(String accountId, Limit limit, long usual, int weight) {
         if (!limit.pooled()) {
             long ofPlan = entitlement.planLimits().get(limit.code());
-            return Math.min(ofPlan < 0 ? usual : ofPlan, allowed.get(limit));
+            return ofPlan >= 0 && limits(limit)
+                    ? allowed.get(limit)
+                    : Math.min(ofPlan < 0 ? usual : ofPlan, allowed.get(limit));
         }
         Amounts others = others(accountId);
         long left = Amounts.left(allowed.get(limit), others.get(limit));
@@ -229,9 +231,13 @@ public final class Room {
     }
 
     private ProblemException exceeded(String limit, String text, long most, long used, long requested) {
+        // An override holds on every plan, so a larger one would not help.
+        boolean overridden = Amounts.toWire(most) != entitlement.planLimits().getOrDefault(limit, -1L);
         return ProblemException.of(
                         ErrorCode.PLAN_LIMIT_EXCEEDED,
-                        "The " + entitlement.plan().name() + " plan allows " + text)
+                        overridden
+                                ? "The service's staff allow " + text.replace(UPGRADE, "contact support.")
+                                : "The " + entitlement.plan().name() + " plan allows " + text)
                 .param("limit", limit)
                 .param("allowed", Amounts.toWire(most))
                 .param("used", Amounts.toWire(used))

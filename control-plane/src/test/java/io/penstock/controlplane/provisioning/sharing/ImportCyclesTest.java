@@ -3,6 +3,8 @@ package io.penstock.controlplane.provisioning.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.controlplane.tenants.plan.Amounts;
+import io.penstock.controlplane.tenants.plan.Limit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -44,8 +46,8 @@ class ImportCyclesTest {
     @ParameterizedTest
     @ValueSource(longs = {-1, 5_000})
     void noAccountHasMoreThanAThousand(long limit) {
-        Exports.refuseOverLimit("imports", limit, 999, 1);
-        assertThatThrownBy(() -> Exports.refuseOverLimit("imports", limit, 1_000, 1))
+        SharingRoom.refuseOverLimit(Limit.IMPORTS, Amounts.fromWire(limit), 999, 1);
+        assertThatThrownBy(() -> SharingRoom.refuseOverLimit(Limit.IMPORTS, Amounts.fromWire(limit), 1_000, 1))
                 .hasMessageContaining("may have 1000 imports");
     }
 }

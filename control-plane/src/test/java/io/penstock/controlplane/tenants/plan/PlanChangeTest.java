@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -132,6 +133,71 @@ class PlanChangeTest extends PlanTest {
 
         allow(tenant, "connections", 150);
         assertThat(value(tenant, tenant.account(), "/connections")).isEqualTo(100);
+    }
+
+    @Test
+    void theEndOfAnOverrideGivesBackWhatTheTenantHadSet() {
+        Tenant tenant = Tenant.signedUp(base, "returns");
+        succeeded(setLimits(tenant, tenant.account(), Map.of("connections", 20, "leaf_nodes", 3)));
+        String tiered = create(tenant, Map.of("connections", 130, "tiers", Map.of("R3", Map.of("storage_bytes", GIB))));
+        Map.of("connections", 10L, "leaf_nodes", 2L, "storage_bytes", 100 * MIB)
+                .forEach((limit, amount) -> plans.limit(tenant.org(), limit, amount));
+        feed.refresh(tenant.org());
+        await(() -> value(tenant, tiered, "/connections") == 5);
+        succeeded(setLimits(tenant, tenant.account(), Map.of("leaf_nodes", 1)));
+
+        allow(tenant, "connections", 60);
+        await(() -> value(tenant, tiered, "/connections") == 40);
+        move(tenant, FREE);
+
+        assertThat(value(tenant, tenant.account(), "/connections")).isEqualTo(20);
+        assertThat(value(tenant, tiered, "/connections")).isEqualTo(130);
+        assertThat(value(tenant, tenant.account(), STORAGE)).isEqualTo(10 * GIB);
+        assertThat(value(tenant, tiered, "/tiers/R3/storage_bytes")).isEqualTo(GIB);
+        assertThat(value(tenant, tenant.account(), "/leaf_nodes")).isOne();
+    }
+
+    @Test
+    void aHigherOverrideReachesTheAccountsAndNewOnes() {
+        Tenant tenant = Tenant.signedUp(base, "raised");
+        allow(tenant, "streams", -1);
+        allow(tenant, "payload_bytes", 4 * MIB);
+
+        assertThat(value(tenant, tenant.account(), "/jetstream/streams")).isEqualTo(-1);
+        assertThat(value(tenant, tenant.account(), "/payload_bytes")).isEqualTo(4 * MIB);
+        assertThat(value(tenant, create(tenant, Map.of()), "/payload_bytes")).isEqualTo(4 * MIB);
+    }
+
+    @Test
+    void aLowerOverrideHoldsAlsoIfItComesWithAnotherVersionOfThePlan() {
+        Tenant tenant = Tenant.signedUp(base, "version");
+        plans.change(tenant.org(), entitlement -> {
+            entitlement.withObject("plan").put("version", 3);
+            entitlement.withObject("plan_limits").put("members", 6);
+            entitlement.withObject("limits").put("members", 6).put("streams", 2);
+        });
+        feed.refresh(tenant.org());
+
+        await(() -> value(tenant, tenant.account(), "/jetstream/streams") == 2);
+        assertThat(setLimits(tenant, tenant.account(), Map.of("jetstream", Map.of("streams", 3)))
+                        .text("detail"))
+                .startsWith("The service's staff allow 2 streams")
+                .contains("contact support");
+    }
+
+    @Test
+    void anExportThatIsDeletedUnderAnOverrideMakesNoRoomAboveIt() {
+        Tenant tenant = Tenant.signedUp(base, "exports");
+        String exports = tenant.accountPath() + "/exports";
+        Function<String, Answer> export =
+                name -> tenant.api().post(exports, Map.of("name", name, "subject", name, "type", "stream"));
+        succeeded(export.apply("a"));
+        String second = succeeded(export.apply("b")).text("id");
+        allow(tenant, "exports", 1);
+
+        succeeded(tenant.api().delete("/v1/exports/" + second, "If-Match", "*"));
+
+        assertThat(export.apply("c").text("detail")).isEqualTo("The account may have 1 exports and has them.");
     }
 
     @Test

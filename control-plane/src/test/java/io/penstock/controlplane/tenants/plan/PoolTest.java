@@ -306,13 +306,15 @@ class PoolTest extends PlanTest {
         Tenant tenant = Tenant.signedUp(base, "roomy");
         List.of("storage_bytes", "memory_bytes", "streams", "consumers")
                 .forEach(limit -> allow(tenant, limit, 100 * GIB));
+        long flat = used(tenant, "storage_bytes");
+        long generation = tenant.api().get(tenant.accountPath()).body().at("/sync/desired_generation").asLong();
         accountService.down(true);
         succeeded(setLimits(tenant, tenant.account(), tiers(0, 5 * GIB)));
-        assertThat(used(tenant, "storage_bytes")).isEqualTo(25 * GIB);
+        assertThat(used(tenant, "storage_bytes")).isEqualTo(flat + 15 * GIB);
         accountService.down(false);
 
         succeeded(createAccount(tenant, "rest", storage(85 * GIB)));
-        assertThat(accountService.account(tenant.account()).generation()).isEqualTo(2);
+        assertThat(accountService.account(tenant.account()).generation()).isEqualTo(generation + 1);
         assertThat(accountService.account(tenant.account()).tags()).doesNotContain(BLOCKED);
     }
 
