@@ -1,8 +1,9 @@
 import type { Page } from '@playwright/test';
 import type { TestingApi } from '../../testing/api';
+import { PLANS } from '../../testing/billing-state';
 import { IDS } from '../../testing/ids';
-import { PERSON } from '../../testing/responses/desk';
-import { opens, type Shot } from './shot';
+import { PERSON, REQUEST } from '../../testing/responses/desk';
+import { A, opens, type Shot } from './shot';
 
 const TENANT = `/staff/tenants/${IDS.org}`;
 
@@ -28,11 +29,48 @@ function restored(api: TestingApi): void {
   api.amend('GET', /billing-hold$/, { state: 'held' });
 }
 
-/** The support desk of the staff area. */
+function toBeDeleted(api: TestingApi): void {
+  asStaff(api);
+  api.amend('GET', /requests$/, { data: [{ ...REQUEST, tenant_id: IDS.org }] });
+}
+
+function withoutProfile(api: TestingApi): void {
+  asStaff(api);
+  api.state.billing.profile.country = null;
+  api.answer('GET', /staff\/plans$/, { data: PLANS });
+}
+
+async function assignsPro(page: Page): Promise<void> {
+  await opens('Assign plan')(page);
+  await page.getByRole('dialog').getByLabel('Plan', { exact: true }).selectOption('pro');
+}
+
+function throttled({ state }: TestingApi): void {
+  const until = { expires_at: '2026-12-20T10:00:00Z', note: 'Alert' };
+  state.billing.overrides = [
+    { limit: 'messages_per_second', value: 5, ...until },
+    { limit: 'bytes_per_second', value: 102_400, ...until },
+    { limit: 'egress_bytes_per_second', value: 102_400, ...until },
+  ];
+  state.billing.standing = { ...state.billing.standing, state: 'past_due', reason: 'payment_overdue' };
+}
+
+function closed(api: TestingApi): void {
+  api.amend('GET', new RegExp(`orgs/${IDS.org}$`), { state: 'closed' });
+  api.amend('GET', /usage\/summary/, { next_invoice_at: null });
+}
+
+/** The support desk of the staff area, and what its tenants see. */
 export const DESK: readonly Shot[] = [
   { name: 'desk-search', path: '/staff/tenants?q=meridian&sort=traffic', before: asStaff, act: shows(PERSON.name) },
   { name: 'desk-held', path: TENANT, before: held, act: shows('On hold since') },
   { name: 'desk-throttle', path: TENANT, before: asStaff, act: opens('Throttle') },
+  { name: 'desk-deletion', path: TENANT, before: toBeDeleted, act: shows('waits for approval') },
+  { name: 'desk-suspend', path: TENANT, before: asStaff, act: opens('Suspend tenant') },
+  { name: 'desk-plan', path: TENANT, before: withoutProfile, act: assignsPro },
+  { name: 'tenant-throttled', path: A, before: throttled, act: shows('Staff have throttled') },
+  { name: 'tenant-held', path: A, before: (api) => api.amend('GET', /limits$/, { held: true }), act: shows('on hold') },
+  { name: 'tenant-closed', path: `/orgs/${IDS.org}/billing`, before: closed, act: shows('Next invoice') },
   { name: 'desk-person', path: `/staff/people/${PERSON.id}`, before: asStaff, act: shows('Last sign-in') },
   { name: 'desk-approvals', path: '/staff/approvals', before: asStaff, act: shows('Delete tenant') },
   { name: 'desk-restored-approvals', path: '/staff/approvals', before: restored, act: shows('Prepayment of') },

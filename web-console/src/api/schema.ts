@@ -9630,6 +9630,8 @@ export interface components {
             /** @description Null in an installation without billing. */
             plan: components["schemas"]["PlanRef"] | null;
             standing: components["schemas"]["Standing"];
+            /** @description True while staff hold the organisation: nothing can be changed or deleted, and nothing expires. */
+            held: boolean;
             /** @description Only projects that the caller may see. */
             project_restrictions: components["schemas"]["ProjectRestriction"][];
             /** @description True until the broker has received a changed restriction. */
@@ -13597,8 +13599,11 @@ export interface components {
              * @description In the minor unit of the currency.
              */
             forecast_high: number;
-            /** Format: date-time */
-            next_invoice_at: string;
+            /**
+             * Format: date-time
+             * @description Null while no fee or usage is left to bill.
+             */
+            next_invoice_at: string | null;
             /**
              * Format: int64
              * @description In the minor unit of the currency.

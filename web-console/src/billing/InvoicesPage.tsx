@@ -25,6 +25,7 @@ export function InvoicesPage() {
   const { org } = useOrg();
   const query = useInvoices(org);
   const summary = useSummary(org).data;
+  const next = summary?.next_invoice_at;
   const empty = (
     <Empty title="No invoice yet" drawing={false}>
       <p className="ink2">
@@ -39,7 +40,7 @@ export function InvoicesPage() {
         title="Invoices"
         facts={
           summary &&
-          `${money(summary.balance_due, summary.currency)} to pay. Next invoice on ${dayText(summary.next_invoice_at)}.`
+          `${money(summary.balance_due, summary.currency)} to pay.${next ? ` Next invoice on ${dayText(next)}.` : ''}`
         }
       />
       <div className="narrow-page">

@@ -32,7 +32,7 @@ function Figures({ org, summary }: Props) {
           'nothing to pay'
         )}
       </Figure>
-      <Figure label="Next invoice" value={dayText(summary.next_invoice_at)}>
+      <Figure label="Next invoice" value={summary.next_invoice_at ? dayText(summary.next_invoice_at) : 'None'}>
         {credit > 0 ? `${money(credit, currency)} of credit to use` : null}
       </Figure>
     </dl>

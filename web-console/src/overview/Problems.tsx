@@ -115,10 +115,6 @@ export function Problems({ account }: { account: string }) {
           rows={rows.slice(0, MOST)}
           rowId={(row) => row.id}
         />
-      ) : findings.length > 0 ? (
-        <p className="small ink2">
-          {findings[0]?.severity === 'critical' ? 'Nothing else is urgent.' : 'Nothing is urgent.'}
-        </p>
       ) : null}
     </Section>
   );

@@ -26,7 +26,7 @@ it('names a stuck consumer and the storage once', async () => {
   const { api } = renderApp(`/accounts/${IDS.account}`, freightState());
   const stuck = { ...FINDING, id: `fnd_${'f'.repeat(24)}`, kind: 'consumer_stuck', severity: 'critical' };
   api.amend('GET', /findings$/, { data: [stuck, FINDING] });
-  await screen.findByText('Nothing else is urgent.');
+  await screen.findByText('See why and fix');
   await screen.findByText('File storage');
   expect(screen.getAllByText('ORDERS / billing-worker')).toHaveLength(1);
   expect(screen.queryByText('Storage')).toBeNull();

@@ -6,7 +6,7 @@ import { asApiError } from '../api/error';
 import { money } from '../lib/money';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { Choice } from '../ui/Field';
-import { CheckField, SelectField } from '../ui/FormFields';
+import { SelectField } from '../ui/FormFields';
 import { StaffDialog } from './parts';
 
 export interface TenantDialogProps {
@@ -26,7 +26,7 @@ export function SuspendDialog({ tenant, onClose }: TenantDialogProps) {
     <StaffDialog
       danger
       act="Suspend tenant"
-      lead={`All clients of ${tenant.name} are closed and refused until staff restore it. Its data is kept.`}
+      lead={`All clients of ${tenant.name} are closed and refused until staff restore it. Its data is kept. Its fee stops, and only storage is charged.`}
       content={reason}
       onClose={onClose}
       send={async (note, header) => {
@@ -55,7 +55,7 @@ export function HoldDialog({ tenant, onClose }: TenantDialogProps) {
     <StaffDialog
       danger
       act="Hold tenant"
-      lead={`Suspends ${tenant.name} and keeps its data: nobody can delete anything, and nothing is purged or expires. The owners are mailed.`}
+      lead={`Suspends ${tenant.name} and keeps its data: nobody can delete anything, and nothing is purged or expires. Its fee stops. The owners are mailed.`}
       onClose={onClose}
       send={async (note) => {
         await api.POST('/v1/staff/tenants/{org}/actions/hold', {
@@ -114,9 +114,9 @@ export function RestoreDialog({ tenant, onClose }: TenantDialogProps) {
 export function AssignPlanDialog({ tenant, onClose }: TenantDialogProps) {
   const plans = useAllPlans(tenant.currency);
   const [plan, setPlan] = useState('');
-  const [anyway, setAnyway] = useState(false);
   const paid = (plans.data?.data.find(({ key }) => key === plan)?.price ?? 0) > 0;
-  const unconfirmed = paid && !tenant.profile_complete && !anyway ? 'The billing profile is incomplete.' : undefined;
+  const needsProfile =
+    paid && !tenant.profile_complete ? 'A paid plan needs a billing profile. Ask an owner to fill it in.' : undefined;
   const options = (plans.data?.data ?? []).map(({ key, name, price, currency }) => ({
     value: key,
     label: `${name}, ${money(price, currency)} a month`,
@@ -125,7 +125,7 @@ export function AssignPlanDialog({ tenant, onClose }: TenantDialogProps) {
     <StaffDialog
       act="Assign plan"
       lead={`${tenant.name} is on ${tenant.plan.name}. The new plan holds at once, even if the tenant is over its limits. The next monthly invoice settles the fees.`}
-      problem={plan ? unconfirmed : 'Choose a plan.'}
+      problem={plan ? needsProfile : 'Choose a plan.'}
       content={plan}
       onClose={onClose}
       send={async (note) => {
@@ -137,16 +137,9 @@ export function AssignPlanDialog({ tenant, onClose }: TenantDialogProps) {
         label="Plan"
         value={plan}
         onChange={setPlan}
+        error={needsProfile}
         options={[{ value: '', label: 'Choose a plan' }, ...options]}
       />
-      {tenant.profile_complete ? null : (
-        <CheckField
-          checked={anyway}
-          onChange={setAnyway}
-          text="Invoice without an address"
-          help="The tenant's billing profile is incomplete, so its invoices would lack a legal name, address or country, and perhaps tax. Ask an owner to fill it in first."
-        />
-      )}
       {plans.error ? <ErrorLine error={asApiError(plans.error)} /> : null}
     </StaffDialog>
   );

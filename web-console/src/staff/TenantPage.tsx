@@ -2,12 +2,12 @@ import { Menu } from '@mantine/core';
 import { useParams } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { TenantDetail } from '../billing/billing-types';
-import { type TenantOrganization, useTenant, useTenantOrganization } from './api';
+import { useStaffRequests, useTenant, useTenantOrganization } from './api';
 import { dayText } from '../billing/model/calendar';
 import { TAX_STATUS } from '../billing/model/profile';
 import { EFFECTS, STATES } from '../billing/model/standing';
 import { money } from '../lib/money';
-import { Button } from '../ui/Button';
+import { Button, ButtonLink } from '../ui/Button';
 import { Copyable } from '../ui/Copyable';
 import { MoreActions } from '../ui/MoreActions';
 import { PageHead, Section } from '../ui/Page';
@@ -49,14 +49,26 @@ const DIALOGS = {
   ),
 };
 
-function Notices({
-  organization: { held_since: heldSince, expires_at: expiresAt },
-}: {
-  organization: TenantOrganization;
-}) {
-  if (!heldSince && !expiresAt) return null;
+function Notices({ org }: { org: string }) {
+  const { held_since: heldSince, expires_at: expiresAt } = useTenantOrganization(org).data ?? {};
+  const requests = useStaffRequests('pending').data?.filter((request) => request.tenant_id === org) ?? [];
+  if (!heldSince && !expiresAt && requests.length === 0) return null;
   return (
     <div style={{ marginBottom: 22 }}>
+      {requests.map(({ id, action, requested_by: by, created_at: at }) => (
+        <Note
+          key={id}
+          tone={action === 'delete_tenant' ? 'fault' : 'watch'}
+          title={`${action === 'delete_tenant' ? 'Its deletion' : 'A new owner'} waits for approval.`}
+          actions={
+            <ButtonLink size="compact" to="/staff/approvals">
+              Open approvals
+            </ButtonLink>
+          }
+        >
+          <span className="break">{`Asked by ${by} on ${dayText(at)}.`}</span>
+        </Note>
+      ))}
       {heldSince ? (
         <Note tone="held" title={`On hold since ${dayText(heldSince)}.`}>
           Nobody can delete anything of this tenant, and nothing is purged or expires.
@@ -132,8 +144,7 @@ function Tenant({ detail }: { detail: TenantDetail }) {
   const [dialog, setDialog] = useState<keyof typeof DIALOGS | null>(null);
   const Dialog = dialog && DIALOGS[dialog];
   const byStaff = ['abuse', 'legal', 'other'].includes(tenant.standing.reason ?? '');
-  const organization = useTenantOrganization(tenant.id).data;
-  const held = Boolean(organization?.held_since);
+  const held = Boolean(useTenantOrganization(tenant.id).data?.held_since);
   const item = (name: keyof typeof DIALOGS, text: string) => (
     <Menu.Item onClick={() => setDialog(name)}>{text}</Menu.Item>
   );
@@ -173,7 +184,7 @@ function Tenant({ detail }: { detail: TenantDetail }) {
         facts={<span>Tenant since {dayText(tenant.created_at)}</span>}
         actions={actions}
       />
-      {organization ? <Notices organization={organization} /> : null}
+      <Notices org={tenant.id} />
       <Facts detail={detail} onVerify={() => setDialog('tax')} />
       <TenantAccounts detail={detail} />
       <TenantMembers org={tenant.id} />

@@ -1,10 +1,11 @@
-import { it } from 'vitest';
+import { screen } from '@testing-library/react';
+import { expect, it } from 'vitest';
 import { PLANS } from '../../testing/billing-state';
 import { freightState } from '../../testing/freight';
 import { ACCOUNT_KEY, idOf, IDS } from '../../testing/ids';
 import { renderApp } from '../../testing/render-app';
-import { PERSON } from '../../testing/responses/desk';
-import { closed, expectBlocked, expectSent, fill, press, see, submit, tick } from '../../testing/steps';
+import { PERSON, REQUEST } from '../../testing/responses/desk';
+import { closed, expectBlocked, expectSent, fill, press, see, submit } from '../../testing/steps';
 
 const TENANT = `/v1/staff/tenants/${IDS.org}`;
 
@@ -82,7 +83,7 @@ it('shows a closed tenant as closed', async () => {
   await see('Closed', 'td');
 });
 
-it('assigns a paid plan without a billing profile only after a confirmation', async () => {
+it('says why a paid plan cannot be assigned without a billing profile', async () => {
   const { api, state } = asStaff();
   state.billing.profile.country = null;
   api.answer('GET', /staff\/plans$/, { data: PLANS });
@@ -91,6 +92,21 @@ it('assigns a paid plan without a billing profile only after a confirmation', as
   await fill('Plan', 'pro');
   await fill('Note', 'Deal');
   await expectBlocked('Assign plan');
-  await tick(/^Invoice without an address/);
+  await see('Ask an owner to fill it in.');
+  await fill('Plan', 'free');
   await expectBlocked('Assign plan', false);
+});
+
+it("shows a deletion that waits for approval on its tenant's page alone", async () => {
+  const { api } = asStaff();
+  const owner = { ...REQUEST, id: idOf('sreq', 'owner'), action: 'appoint_owner' };
+  api.amend('GET', /requests$/, { data: [{ ...REQUEST, tenant_id: IDS.org }, owner] });
+  await see('Its deletion waits for approval.');
+  expect(screen.queryByText('A new owner waits for approval.')).toBeNull();
+});
+
+it('says that a suspension stops the fee', async () => {
+  asStaff();
+  await press('Suspend tenant');
+  await see('Its fee stops');
 });

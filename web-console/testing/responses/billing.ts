@@ -97,6 +97,7 @@ function limits({ state: { billing, accountName } }: Call) {
   return {
     plan,
     standing: billing.standing,
+    held: false,
     project_restrictions: billing.projectRestrictions,
     throttles: [],
     enforcing: false,

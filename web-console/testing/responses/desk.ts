@@ -42,7 +42,7 @@ const EVENTS = [
   result,
 }));
 
-const REQUEST = {
+export const REQUEST = {
   id: idOf('sreq', 'delete'),
   action: 'delete_tenant',
   state: 'pending',

@@ -1,6 +1,6 @@
 import type { Limits, Standing } from '../billing-types';
-import { dayText } from './calendar';
-import { limitText } from './limits';
+import { dayText, hourText } from './calendar';
+import { inPlanOrder, isOver, limitLabel, limitText } from './limits';
 
 type Restriction = Standing['restriction'];
 
@@ -53,6 +53,35 @@ export function throttleBanner(throttles: Limits['throttles'], project?: { id: s
   const text = sentences(`Publishing is slowed to ${rates} a second on each node.`, BUDGET_ADVICE);
   return { tone: 'watch', stopsAll: false, title: `A budget of ${whose} is used up.`, text, remedy: OPEN_BUDGETS };
 }
+
+/** Limits that staff have lowered, or else pools that are exceeded, as after a smaller plan was assigned. */
+export function limitsBanner({ limits, rate_limits: rates }: Limits): Banner | null {
+  const banner = { tone: 'watch', stopsAll: false, remedy: null } as const;
+  const lowered = inPlanOrder([...limits, ...rates]).filter(
+    ({ allowed, plan_allowed: plan }) => allowed >= 0 && (plan < 0 || allowed < plan),
+  );
+  if (lowered.length > 0) {
+    const values = lowered.map(({ name, allowed }) => `${limitLabel(name)}: ${limitText(name, allowed)}.`);
+    const [end, ...others] = new Set(lowered.map((limit) => limit.override_expires_at));
+    const until = end && others.length === 0 ? ` until ${hourText(end)} UTC` : '';
+    const did = lowered.every((limit) => rates.includes(limit)) ? 'throttled' : 'limited';
+    const title = `Staff have ${did} this organisation${until}.`;
+    return { ...banner, title, text: sentences(...values, 'Contact support.') };
+  }
+  const over = inPlanOrder(limits).filter((limit) => limit.scope === 'organization' && isOver(limit));
+  if (over.length === 0) return null;
+  const values = over.map(({ name, allowed }) => `${limitLabel(name)}: at most ${limitText(name, allowed)}.`);
+  const title = 'This organisation has more than its plan allows.';
+  return { ...banner, title, text: sentences(...values), remedy: { page: 'plan', act: 'Compare plans' } };
+}
+
+export const HOLD_BANNER: Banner = {
+  tone: 'fault',
+  stopsAll: true,
+  title: 'Staff have put this organisation on hold.',
+  text: 'Clients are refused. Nothing can be changed or deleted, and nothing expires. Contact support.',
+  remedy: null,
+};
 
 function budget(cause: Cause, whose: string): Banner {
   return restricted(cause, `A budget of ${whose} is used up.`, BUDGET_ADVICE, OPEN_BUDGETS);
