@@ -38,7 +38,7 @@ export async function organisationOf(who: Tenant): Promise<string> {
 
 /** The account gets 2 % more storage than its messages take. */
 async function sizeAccount(staff: Page, who: Tenant, sizes: number[]): Promise<void> {
-  await assignPro(staff, await organisationOf(who));
+  await assignPro(staff, who, await organisationOf(who));
   const path = `/accounts/${who.account}`;
   const storage_bytes = Math.round(sizes.reduce((sum, size) => sum + size) * MESSAGE_BYTES * 1.02);
   const limits = { jetstream: { storage_bytes, streams: sizes.length } };

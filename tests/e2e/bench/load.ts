@@ -43,10 +43,13 @@ export async function liftLimits(browser: Browser, who: Tenant): Promise<void> {
     .toBe('synced');
 }
 
-export const assignPro = (staff: Page, org: string): Promise<void> => assignPlan(staff, org, 'pro');
+export const assignPro = (staff: Page, owner: Tenant, org: string): Promise<void> =>
+  assignPlan(staff, owner, org, 'pro');
 
-/** Staff put an organisation on a plan. */
-export async function assignPlan(staff: Page, org: string, plan: string): Promise<void> {
+/** The owner fills in the billing profile, and staff put the organisation on a plan. */
+export async function assignPlan(staff: Page, owner: Tenant, org: string, plan: string): Promise<void> {
+  const profile = { legal_name: 'Example Inc', address_line1: '1 Main Street', city: 'Boston', country: 'US' };
+  await owner.call('PUT', `/orgs/${org}/billing-profile`, profile);
   const { csrf_token } = (await (await staff.request.get(`${addresses().api}/me`)).json()) as { csrf_token: string };
   const assigned = await staff.request.put(`${addresses().api}/staff/tenants/${org}/plan`, {
     headers: { 'X-CSRF-Token': csrf_token, Origin: addresses().console },

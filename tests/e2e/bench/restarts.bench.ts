@@ -102,7 +102,7 @@ async function proTenant(browser: Browser): Promise<Tenant> {
   const who = await tenant(browser, 'restarts');
   const path = `/accounts/${who.account}`;
   const staff = await staffPage(browser);
-  await assignPro(staff, (await who.call<{ organization_id: string }>('GET', path)).organization_id);
+  await assignPro(staff, who, (await who.call<{ organization_id: string }>('GET', path)).organization_id);
   const limits = { jetstream: { storage_bytes: 100 * 2 ** 30 } };
   await expect(() => who.call('PATCH', path, { limits })).toPass({ timeout: 120_000 });
   await expect.poll(async () => (await who.call<{ sync: { state: string } }>('GET', path)).sync.state).toBe('synced');

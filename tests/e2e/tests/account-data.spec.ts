@@ -66,7 +66,7 @@ test('an export beyond the REST transfers gets a warning, and one beyond egress 
   const who = await apiTenant(browser, 'leaver');
   const staff = await staffPage(browser);
   const org = await organisationOf(who);
-  await expect(() => assignPlan(staff, org, 'capped')).toPass({ timeout: 60_000 });
+  await expect(() => assignPlan(staff, who, org, 'capped')).toPass({ timeout: 60_000 });
   await who.call('POST', `/accounts/${who.account}/streams`, { name: 'ALL', subjects: ['all'] });
   const client = await who.connect();
   const store = (messages: number) => times(messages, 1, () => jetstream(client).publish('all', randomBytes(100_000)));

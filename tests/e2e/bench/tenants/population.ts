@@ -77,7 +77,7 @@ export async function grow(browser: Browser, size: number): Promise<void> {
 
 async function organization(owner: Tenant, staff: Page, name: string): Promise<Organization> {
   const { id } = await owner.call<Identified>('POST', '/orgs', { name });
-  await assignPro(staff, id);
+  await assignPro(staff, owner, id);
   const robot = await owner.call<Identified>('POST', `/orgs/${id}/service-accounts`, { name: 'bench' });
   await owner.call('POST', `/orgs/${id}/role-assignments`, { principal_id: robot.id, role: 'owner' });
   const { secret: token } = await owner.call<{ secret: string }>('POST', `/service-accounts/${robot.id}/tokens`, {

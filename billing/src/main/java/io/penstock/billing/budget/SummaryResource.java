@@ -9,6 +9,7 @@ import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.Estimate;
 import io.penstock.billing.subscription.FirstPayment;
+import io.penstock.billing.subscription.NextInvoice;
 import io.penstock.billing.usage.UsageTotals;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
@@ -35,6 +36,7 @@ public class SummaryResource {
     private final UsageTotals totals;
     private final Invoices invoices;
     private final Credits credits;
+    private final NextInvoice nextInvoice;
 
     public record Summary(
             Instant now,
@@ -95,13 +97,15 @@ public class SummaryResource {
             Customers customers,
             UsageTotals totals,
             Invoices invoices,
-            Credits credits) {
+            Credits credits,
+            NextInvoice nextInvoice) {
         this.transactions = transactions;
         this.spendings = spendings;
         this.customers = customers;
         this.totals = totals;
         this.invoices = invoices;
         this.credits = credits;
+        this.nextInvoice = nextInvoice;
     }
 
     @GET
@@ -127,7 +131,7 @@ public class SummaryResource {
                     expected,
                     range.getMin(),
                     range.getMax(),
-                    estimate.nextInvoiceAt(),
+                    nextInvoice.at(org).orElse(null),
                     invoices.balanceDue(org),
                     credits.balance(org),
                     totals.mark(org).updatedAt(),

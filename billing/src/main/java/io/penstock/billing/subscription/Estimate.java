@@ -7,7 +7,6 @@ import io.penstock.billing.rating.Interval;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -23,8 +22,7 @@ public record Estimate(
         List<Line> lines,
         List<Meter> meters,
         List<Cap> caps,
-        List<Interval> paid,
-        Instant nextInvoiceAt) {
+        List<Interval> paid) {
 
     /** {@code meter} is null for a fee. */
     public record Line(String description, String meter, long amount) {}
@@ -61,7 +59,7 @@ public record Estimate(
 
     public Estimate withMoreCaps(List<Cap> more) {
         List<Cap> all = Stream.concat(caps.stream(), more.stream()).toList();
-        return new Estimate(period, currency, lines, meters, all, paid, nextInvoiceAt);
+        return new Estimate(period, currency, lines, meters, all, paid);
     }
 
     /** Whether an allowance is used up that stops publishing. */

@@ -15,7 +15,6 @@ import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageTotals;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.math.BigDecimal;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -50,7 +49,6 @@ public class Estimates {
         String currency = customers.get(orgId).currency;
         BillingPeriod period = BillingPeriod.of(subscriptions.now());
         Timeline timeline = subscriptions.timeline(orgId);
-        Instant nextInvoiceAt = MonthClose.dueAt(BillingPeriod.of(subscriptions.row(orgId).openMonth));
         Map<Interval, Usage> stored = new HashMap<>();
         return more -> {
             Function<Interval, Usage> source = window -> stored.computeIfAbsent(
@@ -72,8 +70,7 @@ public class Estimates {
                             .filter(Phase::chargeable)
                             .map(phase -> phase.within(period))
                             .filter(span -> span.seconds() > 0)
-                            .toList(),
-                    nextInvoiceAt);
+                            .toList());
         };
     }
 

@@ -82,7 +82,7 @@ public class MonthClose {
     }
 
     /** What is left of this month's fees, its usage, corrections of earlier months, and next month's fee. */
-    private List<Charge> charges(
+    List<Charge> charges(
             Customer customer, Timeline timeline, BillingPeriod period, Instant previousCutOff, Instant cutOff) {
         List<BillingPeriod> changed = previousCutOff == null
                 ? List.of()

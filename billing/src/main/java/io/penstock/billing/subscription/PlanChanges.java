@@ -68,6 +68,11 @@ public class PlanChanges {
         if (customer.closed) {
             throw ProblemException.conflict("The organisation is closed.");
         }
+        if (plan.priced() && !customer.hasCompleteProfile()) {
+            throw ProblemException.conflict(
+                    "A paid plan needs a complete billing profile: legal name, address, city and"
+                            + " country. Ask an owner of the organisation to fill it in under Billing.");
+        }
         firstPayment.assigning(customer, row, plan);
         long revision = row.revision;
         if (plan.equals(subscriptions.plan(row)) && row.trialEndsAt == null) {

@@ -64,7 +64,13 @@ public final class LimitsDraft {
 
     /** @param used whether the account has streams, or clients can connect to it */
     public LimitsDraft(
-            AccountLimits before, Set<Limit> chosen, List<Cut> cuts, boolean used, AccountUse.Use use, long imports, long exports) {
+            AccountLimits before,
+            Set<Limit> chosen,
+            List<Cut> cuts,
+            boolean used,
+            AccountUse.Use use,
+            long imports,
+            long exports) {
         this.before = before;
         this.used = used;
         this.inUse = AccountShare.inUse(use)

@@ -307,7 +307,11 @@ class PoolTest extends PlanTest {
         List.of("storage_bytes", "memory_bytes", "streams", "consumers")
                 .forEach(limit -> allow(tenant, limit, 100 * GIB));
         long flat = used(tenant, "storage_bytes");
-        long generation = tenant.api().get(tenant.accountPath()).body().at("/sync/desired_generation").asLong();
+        long generation = tenant.api()
+                .get(tenant.accountPath())
+                .body()
+                .at("/sync/desired_generation")
+                .asLong();
         accountService.down(true);
         succeeded(setLimits(tenant, tenant.account(), tiers(0, 5 * GIB)));
         assertThat(used(tenant, "storage_bytes")).isEqualTo(flat + 15 * GIB);
