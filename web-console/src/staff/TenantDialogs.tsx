@@ -124,7 +124,7 @@ export function AssignPlanDialog({ tenant, onClose }: TenantDialogProps) {
   return (
     <StaffDialog
       act="Assign plan"
-      lead={`${tenant.name} is on ${tenant.plan.name}. The new plan holds at once, even if the tenant is over its limits. The next monthly invoice settles the fees.`}
+      lead={`${tenant.name} is on ${tenant.plan.name}. The new plan holds at once, even if the tenant is over its limits. Unless it is cheaper, it has no caps before a first payment. The next monthly invoice settles the fees.`}
       problem={plan ? needsProfile : 'Choose a plan.'}
       content={plan}
       onClose={onClose}

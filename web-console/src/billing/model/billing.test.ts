@@ -87,6 +87,7 @@ describe('the banner', () => {
     [{ state: 'suspended', restriction: 'stop_all', reason: 'payment_overdue' }, 'invoices'],
     [{ state: 'past_due', restriction: 'stop_all', reason: 'budget_exceeded' }, 'budgets'],
     [{ restriction: 'stop_publish', reason: 'allowance_used' }, 'plan'],
+    [{ restriction: 'stop_all', reason: 'first_payment_due' }, 'plan'],
     [{ state: 'suspended', restriction: 'stop_all', reason: 'abuse' }, undefined],
   ])('for %j leads to %s', (change, page) => {
     expect(standingBanner(standing(change))).toMatchObject({ remedy: page ? { page } : null });

@@ -114,6 +114,11 @@ export function standingBanner(standing: Standing, project?: Cause & { name: str
         page: 'plan',
         act: 'Compare plans',
       });
+    case 'first_payment_due':
+      return restricted(standing, 'The traffic allowed before a first payment is used up.', 'Paying ends the caps.', {
+        page: 'plan',
+        act: 'See the caps and pay',
+      });
     default: {
       const why = { abuse: ' for abuse', legal: ' for legal reasons' }[String(standing.reason)] ?? '';
       return restricted(standing, `This organisation is suspended${why}.`, 'Contact support to restore it.', null);
