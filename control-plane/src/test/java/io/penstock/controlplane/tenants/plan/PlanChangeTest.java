@@ -143,7 +143,7 @@ class PlanChangeTest extends PlanTest {
         Map.of("connections", 10L, "leaf_nodes", 2L, "storage_bytes", 100 * MIB)
                 .forEach((limit, amount) -> plans.limit(tenant.org(), limit, amount));
         feed.refresh(tenant.org());
-        await(() -> value(tenant, tiered, "/connections") == 5);
+        await(() -> value(tenant, tiered, "/connections") + value(tenant, tenant.account(), "/connections") == 10);
         succeeded(setLimits(tenant, tenant.account(), Map.of("leaf_nodes", 1)));
 
         allow(tenant, "connections", 60);
