@@ -7,6 +7,7 @@ import io.penstock.controlplane.PlanTest;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.RealBrokerProfile;
+import io.penstock.controlplane.testing.RealBrokerResource;
 import io.penstock.controlplane.testing.RealClient;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.support.sql.Sql;
@@ -64,6 +65,11 @@ class RealOverrideTest extends PlanTest {
             for (int allowed : List.of(PLAN, LOWER)) {
                 override(tenant, name, allowed);
                 reached.add(probes.reach(limit, HIGHER));
+            }
+            if (limit == Limit.LEAF_NODES) {
+                // A node logs each leaf link that it refuses.
+                assertThat(RealBrokerResource.takeNodeErrors())
+                        .allMatch(line -> line.endsWith("maximum account active connections exceeded"));
             }
             assertThat(reached)
                     .as("%s under a lower override, the plan, a higher one, the plan and a lower one", name)
