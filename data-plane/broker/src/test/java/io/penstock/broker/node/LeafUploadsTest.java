@@ -147,6 +147,7 @@ class LeafUploadsTest {
     void abandonedUploadsAreChargedUpToABound() throws Exception {
         MemoryShare memory = hub.account(0, "A").memory().subscriptions();
         long before = memory.charged();
+        leaf.send("LS+ ack.last\r\n");
 
         abandon(10_000, 12_000);
         long full = memory.charged();
@@ -158,9 +159,12 @@ class LeafUploadsTest {
         TestingSide.await("the link's memory", () -> memory.charged() < before);
     }
 
+    /** Waits for the last chunk's error, because a hub that is behind with a link sends PONGs unasked. */
     private void abandon(int from, int to) throws IOException {
-        leaf.exchange(IntStream.range(from, to)
+        leaf.send(IntStream.range(from, to)
                 .mapToObj(upload -> publish("$O.OWN.C." + upload, "x"))
                 .collect(Collectors.joining()));
+        leaf.send(chunks("B", "x").replace(" ack ", " ack.last "));
+        leaf.until("10008");
     }
 }

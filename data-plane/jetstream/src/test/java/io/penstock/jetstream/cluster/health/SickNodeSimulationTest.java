@@ -183,6 +183,8 @@ class SickNodeSimulationTest {
     void theBalancerGivesNoLeaderToANodeThatHasJustReturned() {
         Seeds.play("returning node", SEEDS, seed -> {
             Run run = new Run(seed);
+            // One node can win all first elections, and the balancer then spreads its leaders.
+            run.pass(60_000);
             List<String> groups = run.cluster.members.get(run.leader).host.groups().stream()
                     .filter(HostedGroup::replicated)
                     .map(HostedGroup::name)
