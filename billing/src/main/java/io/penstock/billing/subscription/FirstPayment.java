@@ -5,6 +5,7 @@ import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.catalog.UnpaidTerms;
 import io.penstock.billing.customer.Customer;
 import io.penstock.billing.customer.Customers;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.invoice.Draft;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.invoice.Issuer;
@@ -43,6 +44,7 @@ public class FirstPayment {
     private final Invoices invoices;
     private final Issuer issuer;
     private final TaxRates taxRates;
+    private final Hold hold;
     private final Event<SubscriptionChanged> changes;
 
     /** {@code missing} is in minor units. The caps count all traffic on paid plans, in every month. */
@@ -58,6 +60,7 @@ public class FirstPayment {
             Invoices invoices,
             Issuer issuer,
             TaxRates taxRates,
+            Hold hold,
             Event<SubscriptionChanged> changes) {
         this.sql = sql;
         this.catalog = catalog;
@@ -68,6 +71,7 @@ public class FirstPayment {
         this.invoices = invoices;
         this.issuer = issuer;
         this.taxRates = taxRates;
+        this.hold = hold;
         this.changes = changes;
     }
 
@@ -95,13 +99,16 @@ public class FirstPayment {
                         .toList()));
     }
 
-    /** As {@link #invoice}, except for a tenant that leaves the plan, got a refund or has disputed a charge. */
+    /**
+     * As {@link #invoice}, except for a tenant that leaves the plan, got a refund or has disputed a charge. It does nothing
+     * while billing is held, because the refusal would roll back the caller's restrictions.
+     */
     public void invoiceUnasked(String orgId) {
         boolean objected = sql.first("""
                         select from payment
                         where org_id = ? and invoice_id is not null and (refunded > 0 or dispute_status is not null) limit 1
                         """, row -> true, orgId).isPresent();
-        if (!objected && subscriptions.row(orgId).scheduledPlan == null) {
+        if (!objected && subscriptions.row(orgId).scheduledPlan == null && !hold.isHeld()) {
             invoice(orgId);
         }
     }

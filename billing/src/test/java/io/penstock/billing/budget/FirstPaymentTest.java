@@ -209,6 +209,19 @@ class FirstPaymentTest extends PayingTest {
     }
 
     @Test
+    void theCapsHoldWhileARestoredBillingIssuesNothing() {
+        lateInTheMonth();
+        choose("developer");
+        transactions.worker(() -> sql.update("update billing_hold set state = 'HELD'"));
+        try {
+            assertThat(afterEgress(120)).isEqualTo(DISCONNECTED);
+            assertThat(invoices()).hasSize(1);
+        } finally {
+            transactions.worker(() -> sql.update("update billing_hold set state = 'RUNNING'"));
+        }
+    }
+
+    @Test
     void theCapsReturnWithAReversalOrARefund() {
         upgradeAndPassTheCap();
         String invoice = invoices().getFirst();
