@@ -45,11 +45,11 @@ export function proratedFeeCents(share: Share): number {
 }
 
 /**
- * The allowance and the first tier shrink with the time on the plan. Quantities are multiplied by the seconds of the
- * month to stay whole, and prices are in hundredths of a cent.
+ * After a plan without meters, the allowance is whole and the first tier shrinks with the time on the plan. Quantities
+ * are multiplied by the seconds of the month to stay whole, and prices are in hundredths of a cent.
  */
 export function egressCents(bytes: bigint, share: Share): number {
-  const excess = bytes * share.month - 2_000_000n * share.onPlan;
+  const excess = (bytes - 2_000_000n) * share.month;
   const tier = 10_000_000n * share.onPlan;
   const first = excess < tier ? excess : tier;
   return roundHalfUp(first * 12_345_678n + (excess - first) * 7_777_700n, 100n * GB * share.month);

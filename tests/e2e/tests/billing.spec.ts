@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, type Page, test } from '@playwright/test';
+import { assignPlan } from '../bench/load.ts';
 import { addPlan, clock, killBilling, staffPage } from '../support/billing.ts';
 import { takesEffect } from '../support/faults.ts';
 import {
@@ -88,12 +89,13 @@ async function streamContents(): Promise<unknown> {
 
 const tryPublish = async () => (await payer.nats('pub', 'any', 'text')).output;
 
+function setMonth(time: Date): void {
+  month = new Date(Date.UTC(time.getUTCFullYear(), time.getUTCMonth()));
+  nextMonth = new Date(Date.UTC(time.getUTCFullYear(), time.getUTCMonth() + 1));
+}
+
 test.beforeAll(async ({ browser }) => {
-  const now = clock();
-  month = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 1));
-  nextMonth = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2));
-  // An invoice of this day is 8 to 12 days overdue when the month is closed, whatever the month's length.
-  clock('--to', new Date(month.getTime() + 8.3 * 86_400_000).toISOString());
+  setMonth(clock());
   addPlan('metered', METERED_PLAN);
   payer = await apiTenant(browser, 'payer');
   staff = await staffPage(browser);
@@ -125,6 +127,11 @@ test('a free tenant cannot lift its limits or reach the staff area', async () =>
 });
 
 test('an upgrade to a plan that the operator has just added is charged pro rata', async () => {
+  await expect.poll(() => used('egress_bytes')).toBe(refusalBytes);
+  // The tenant leaves Free a month early, because Free's share of the allowance would cover all traffic of this test.
+  await assignPlan(staff, payer, org, 'unlimited');
+  // An invoice of this day is 8 to 12 days overdue when the month is closed, whatever the month's length.
+  setMonth(clock('--to', new Date(nextMonth.getTime() + 8.3 * 86_400_000).toISOString()));
   await payer.call('PUT', `/orgs/${org}/billing-profile`, {
     legal_name: '=Młyn <b>& Syn</b>',
     address_line1: 'Piotrkowska 1',
@@ -132,8 +139,6 @@ test('an upgrade to a plan that the operator has just added is charged pro rata'
     country: 'pl',
   });
   await expect.poll(async () => JSON.stringify(await payer.call('GET', '/plans'))).toContain('"metered"');
-  // A report that spans the change of plan is divided by time, so the test waits for the traffic so far.
-  await expect.poll(() => used('egress_bytes')).toBe(refusalBytes);
   clock('--advance', '1h');
   await payer.call('PUT', `/orgs/${org}/subscription`, { plan: 'metered' });
 
@@ -162,7 +167,7 @@ test('egress through three nodes is billed as delivered, and the console is free
   } finally {
     for (const one of subscribers) one.stop();
   }
-  await expect.poll(() => used('egress_bytes')).toBe(9000 * MESSAGE_BYTES + refusalBytes);
+  await expect.poll(() => used('egress_bytes')).toBe(9000 * MESSAGE_BYTES);
 });
 
 test('with a node and billing killed, no more is billed than was delivered, and the rest is not lost', async ({
@@ -211,7 +216,7 @@ test('the invoice of the month matches an independent model to the cent', async 
 
   const egress = await hours('egress_bytes');
   const byteSeconds = await hours('storage_byte_seconds');
-  expect(Number(egress)).toBe((await used('egress_bytes')) - refusalBytes);
+  expect(Number(egress)).toBe(await used('egress_bytes'));
   // Up to two report intervals go uncounted at the start, at the kill, at the change of leader and at the end.
   const replicaSeconds = Number(byteSeconds) / storing.bytes;
   expect(replicaSeconds).toBeGreaterThan((3 * (beforeMove - storing.done - 40_000)) / 1000);
