@@ -57,7 +57,7 @@ function throttled({ state }: TestingApi): void {
 
 function closed(api: TestingApi): void {
   api.amend('GET', new RegExp(`orgs/${IDS.org}$`), { state: 'closed' });
-  api.amend('GET', /usage\/summary/, { next_invoice_at: null });
+  api.amend('GET', /usage\/summary/, { invoice_expected: false });
 }
 
 /** The support desk of the staff area, and what its tenants see. */

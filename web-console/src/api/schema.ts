@@ -13599,11 +13599,10 @@ export interface components {
              * @description In the minor unit of the currency.
              */
             forecast_high: number;
-            /**
-             * Format: date-time
-             * @description Null while no fee or usage is left to bill.
-             */
-            next_invoice_at: string | null;
+            /** Format: date-time */
+            next_invoice_at: string;
+            /** @description False while no fee or usage is left to bill. No invoice then comes at `next_invoice_at`. */
+            invoice_expected?: boolean;
             /**
              * Format: int64
              * @description In the minor unit of the currency.

@@ -25,7 +25,7 @@ export function InvoicesPage() {
   const { org } = useOrg();
   const query = useInvoices(org);
   const summary = useSummary(org).data;
-  const next = summary?.next_invoice_at;
+  const next = summary?.invoice_expected === false ? undefined : summary?.next_invoice_at;
   const empty = (
     <Empty title="No invoice yet" drawing={false}>
       <p className="ink2">

@@ -32,7 +32,10 @@ function Figures({ org, summary }: Props) {
           'nothing to pay'
         )}
       </Figure>
-      <Figure label="Next invoice" value={summary.next_invoice_at ? dayText(summary.next_invoice_at) : 'None'}>
+      <Figure
+        label="Next invoice"
+        value={summary.invoice_expected === false ? 'None' : dayText(summary.next_invoice_at)}
+      >
         {credit > 0 ? `${money(credit, currency)} of credit to use` : null}
       </Figure>
     </dl>

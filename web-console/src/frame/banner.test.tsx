@@ -47,7 +47,7 @@ it('tells a hold from a suspension', async () => {
 it('promises a closed organisation no invoice and no restore', async () => {
   const { api } = renderApp(`/orgs/${IDS.org}/billing/invoices`, freightState());
   api.amend('GET', new RegExp(`orgs/${IDS.org}$`), { state: 'closed' });
-  api.amend('GET', /usage\/summary/, { next_invoice_at: null });
+  api.amend('GET', /usage\/summary/, { invoice_expected: false });
   await see('This organisation is closed.');
   await screen.findByText(/ to pay\.$/);
   expect(screen.queryByText(/Next invoice/)).toBeNull();

@@ -262,7 +262,8 @@ UsageSummary:
     forecast: {type: integer, description: In the minor unit of the currency., format: int64}
     forecast_low: {type: integer, description: In the minor unit of the currency., format: int64}
     forecast_high: {type: integer, description: In the minor unit of the currency., format: int64}
-    next_invoice_at: {type: [string, 'null'], format: date-time, description: Null while no fee or usage is left to bill.}
+    next_invoice_at: {type: string, format: date-time}
+    invoice_expected: {type: boolean, description: 'False while no fee or usage is left to bill. No invoice then comes at `next_invoice_at`.'}
     balance_due: {type: integer, description: In the minor unit of the currency., format: int64}
     credit_balance: {type: integer, description: In the minor unit of the currency., format: int64}
     updated_at: {type: [string, 'null'], description: When usage last arrived., format: date-time}

@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
@@ -49,6 +50,7 @@ public class SummaryResource {
             long forecastLow,
             long forecastHigh,
             Instant nextInvoiceAt,
+            boolean invoiceExpected,
             long balanceDue,
             long creditBalance,
             Instant updatedAt,
@@ -121,6 +123,7 @@ public class SummaryResource {
                             expected,
                             spending.estimateWith(spending.forecast().high()).total())
                     .summaryStatistics();
+            Optional<Instant> invoiceAt = nextInvoice.at(org);
             return new Summary(
                     spending.now(),
                     estimate.period().toString(),
@@ -131,7 +134,8 @@ public class SummaryResource {
                     expected,
                     range.getMin(),
                     range.getMax(),
-                    nextInvoice.at(org).orElse(null),
+                    invoiceAt.orElseGet(() -> nextInvoice.nextRun(org)),
+                    invoiceAt.isPresent(),
                     invoices.balanceDue(org),
                     credits.balance(org),
                     totals.mark(org).updatedAt(),

@@ -26,6 +26,11 @@ public class NextInvoice {
         this.close = close;
     }
 
+    /** When the organisation's oldest open month is closed, with or without an invoice. */
+    public Instant nextRun(String orgId) {
+        return MonthClose.dueAt(BillingPeriod.of(subscriptions.row(orgId).openMonth));
+    }
+
     /** Empty if no paid plan goes on into the next month, and nothing is left to bill of this month or an earlier one. */
     public Optional<Instant> at(String orgId) {
         Timeline timeline = subscriptions.timeline(orgId);

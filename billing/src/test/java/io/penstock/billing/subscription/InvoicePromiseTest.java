@@ -7,8 +7,10 @@ import io.penstock.billing.customer.DirectoryEntry;
 import io.penstock.billing.testing.InvoicingTest;
 import io.penstock.billing.testing.TestingControlPlane;
 import io.quarkus.test.junit.QuarkusTest;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** An invoice is announced only if it comes, and a paid plan starts only if its invoices can be addressed. */
@@ -16,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class InvoicePromiseTest extends InvoicingTest {
     @Test
     void aFreeOrganisationIsPromisedNoInvoice() {
-        assertThat(nextInvoice(customer(null, "US")).isNull()).isTrue();
+        assertThat(nextInvoice(customer(null, "US"))).isEmpty();
     }
 
     @Test
@@ -25,8 +27,7 @@ class InvoicePromiseTest extends InvoicingTest {
         Org owing = customer(null, "US");
         for (Org org : List.of(settled, owing)) {
             choose(org, "developer").expect(200);
-            assertThat(nextInvoice(org).asText())
-                    .isEqualTo(MonthClose.dueAt(month).toString());
+            assertThat(nextInvoice(org)).contains(MonthClose.dueAt(month));
         }
         clock.moveTo(day(month, 6));
         addEgress(owing, day(month, 5), "200");
@@ -37,14 +38,13 @@ class InvoicePromiseTest extends InvoicingTest {
                             2, "Closed", month.start(), true, null, List.of(), Map.of(), List.of(), List.of()));
         }
 
-        assertThat(nextInvoice(settled).isNull()).isTrue();
-        assertThat(nextInvoice(owing).asText())
-                .isEqualTo(MonthClose.dueAt(month).toString());
+        assertThat(nextInvoice(settled)).isEmpty();
+        assertThat(nextInvoice(owing)).contains(MonthClose.dueAt(month));
 
         close(month, owing, settled);
         assertThat(invoicesOf(settled)).hasSize(1);
         assertThat(invoicesOf(owing)).hasSize(2);
-        assertThat(nextInvoice(owing).isNull()).isTrue();
+        assertThat(nextInvoice(owing)).isEmpty();
     }
 
     @Test
@@ -58,8 +58,11 @@ class InvoicePromiseTest extends InvoicingTest {
         assign(org, "pro").expect(200);
     }
 
-    private JsonNode nextInvoice(Org org) {
-        return api().get(org.path("/usage/summary")).expect(200).get("next_invoice_at");
+    /** Released clients need a date even if no invoice comes. */
+    private Optional<Instant> nextInvoice(Org org) {
+        JsonNode summary = api().get(org.path("/usage/summary")).expect(200);
+        Instant at = Instant.parse(summary.get("next_invoice_at").asText());
+        return summary.get("invoice_expected").asBoolean() ? Optional.of(at) : Optional.empty();
     }
 
     private TestingControlPlane.Answer assign(Org org, String plan) {
