@@ -152,6 +152,12 @@ export function PlanDialog({ subscription, plan, onClose }: Props) {
             <Obstacles org={org} plan={plan} preview={read} />
             <PlanNotices preview={read} error={call.error} />
             <Charge org={org} preview={read} />
+            {subscription.plan.price === 0 && plan.price > 0 ? (
+              <p className="small ink2">
+                Traffic is capped until you have paid a monthly fee. If you near a cap before that, next month's fee is
+                invoiced early, and a card on file is charged.
+              </p>
+            ) : null}
             <Allowances plan={plan} preview={read} />
             {read.feasible ? <AccountLimitChanges plan={plan} preview={read} /> : null}
           </>

@@ -19,6 +19,7 @@ it('returns from the billing details to an upgrade that says what is billed and 
   fireEvent.change(await screen.findByLabelText('Legal name'), { target: { value: 'Freight' } });
   await user.click(screen.getByText('Save and continue'));
   await screen.findByText(/^No invoice or charge comes now/);
+  expect(screen.getByText(/next month's fee is invoiced early/)).toBeTruthy();
   expect(screen.getByText(/^2\.932 of [\d,]+ GB$/)).toBeTruthy();
   expect(screen.getByText(/^16 of [\d,]+ GB-month$/)).toBeTruthy();
   expect(screen.queryByText(/You get an invoice/)).toBeNull();
