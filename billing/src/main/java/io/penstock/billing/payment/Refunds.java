@@ -199,11 +199,11 @@ public class Refunds {
     /** Books a refund that was made at the provider. It counts towards the refunds that billing has not sent yet. */
     private void adopt(Payment payment, Refunded refund) {
         long left = refund.amount();
-        // Release 0.6.0 gave up on a refund that staff made to match one at the provider, and kept it in the books.
+        // A failed refund without a credit is still in the books, as release 0.6.0 left it, so it counts too.
         for (Unsent unsent : sql.list("""
                 select id, amount from payment_refund
-                where payment_id = ? and reference is null
-                      and (failed_at is null or failure_code = 'charge_already_refunded') order by created_at, id
+                where payment_id = ? and case when failed_at is null then reference is null else credit_id is null end
+                order by created_at, id
                 """, row -> new Unsent(row.getString(1), row.getLong(2)), payment.id)) {
             long covered = Math.min(left, unsent.amount());
             left -= covered;

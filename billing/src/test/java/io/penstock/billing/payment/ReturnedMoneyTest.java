@@ -118,6 +118,20 @@ class ReturnedMoneyTest extends PayingTest {
     }
 
     @Test
+    void aStoredFailureThatStaffRepeatedInTheDashboardIsNotBookedAgain() {
+        refund(2900).expect(200);
+        transactions.change(
+                org.id(),
+                () -> sql.update(
+                        "update payment_refund set failure_code = 'declined', failed_at = now(), next_at = null"));
+        stripe.refundInDashboard(card, 2900, "succeeded");
+        learn(Hooks.MISSED);
+
+        assertThat(refunded()).isEqualTo(2900);
+        assertThat(balance(LedgerAccount.RECEIVABLE)).isZero();
+    }
+
+    @Test
     void staffsOwnRefundIsNotTakenForAnotherWhenItsAnswerIsLost() {
         stripe.faults(request -> request.equals("POST /v1/refunds") ? Fault.LOST_ANSWER : Fault.NONE);
         refund(600).expect(200);
