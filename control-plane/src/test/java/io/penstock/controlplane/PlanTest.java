@@ -93,4 +93,11 @@ public abstract class PlanTest extends ApiTest {
         plans.limit(tenant.org(), limit, value);
         feed.refresh(tenant.org());
     }
+
+    protected static void issueCredential(Tenant tenant, String account) {
+        String path = "/v1/accounts/" + account;
+        await(() -> "synced".equals(tenant.api().get(path).text("sync.state")));
+        succeeded(tenant.api()
+                .post(path + "/credentials", Map.of("name", "app", "ttl", "1h"), "Idempotency-Key", account));
+    }
 }

@@ -57,6 +57,7 @@ class ArchiveTest extends PlanTest {
     @Test
     void accountsDivideTheArchiveOfANewPlanVersion() {
         Tenant tenant = Tenant.signedUp(base, "archive-pool");
+        issueCredential(tenant, tenant.account());
         assertExceeds(setLimits(tenant, tenant.account(), Map.of(LIMIT, 1)), LIMIT);
 
         plans.change(tenant.org(), entitlement -> {

@@ -52,10 +52,10 @@ class PurgeTest extends ApiTest {
                 tenant,
                 "update account set purge_at = now() - interval '1 second' where id = '" + tenant.account() + "'",
                 "update due_task set due_at = now() where kind = 'account.purge' and ref = '" + tenant.account() + "'");
-        Await.until(
-                Duration.ofSeconds(60),
-                () -> tenant.api().get(tenant.accountPath()).status() == 404 ? tenant : null);
+        // The account answers 404 as soon as its purge begins.
+        Await.until(Duration.ofSeconds(60), () -> isPurged(tenant) ? tenant : null);
 
+        assertThat(tenant.api().get(tenant.accountPath()).status()).isEqualTo(404);
         assertThat(bean(TestingAccountService.class).account(tenant.account())).isNull();
         assertThat(new MqttStorage(bean(JetStream.class), tenant.account()).infos())
                 .isEmpty();
@@ -128,5 +128,9 @@ class PurgeTest extends ApiTest {
         } catch (SQLException failed) {
             throw new IllegalStateException(failed);
         }
+    }
+
+    private boolean isPurged(Tenant tenant) {
+        return count(tenant, "issuance") + count(tenant, "broker_user") + count(tenant, "signing_key_group") == 0;
     }
 }

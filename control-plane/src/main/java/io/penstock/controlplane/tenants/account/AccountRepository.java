@@ -4,6 +4,7 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.penstock.support.web.ApiJson;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.Tuple;
@@ -14,6 +15,12 @@ import java.util.stream.Collectors;
 /** Accounts of one organisation. */
 @ApplicationScoped
 public class AccountRepository extends TenantRepository<AccountEntity> {
+    private final Sql sql;
+
+    AccountRepository(Sql sql) {
+        this.sql = sql;
+    }
+
     /** The account, 410 when it is deleted and can be restored, else 404. */
     @Override
     public AccountEntity get(Scope scope, String id) {
@@ -32,11 +39,7 @@ public class AccountRepository extends TenantRepository<AccountEntity> {
 
     private boolean isRestorable(AccountEntity row) {
         return "deleted".equals(row.state)
-                && getEntityManager()
-                        .createNativeQuery("select 1 from organization where id = ?1 and state = 'closed'")
-                        .setParameter(1, row.orgId)
-                        .getResultList()
-                        .isEmpty();
+                && !sql.exists("select 1 from organization where id = ? and state = 'closed'", row.orgId);
     }
 
     /** The account, deleted or not, else 404. */

@@ -342,13 +342,6 @@ class PlanChangeTest extends PlanTest {
         return succeeded(createAccount(tenant, "second", limits)).text("id");
     }
 
-    private static void issueCredential(Tenant tenant, String account) {
-        String path = "/v1/accounts/" + account;
-        await(() -> "synced".equals(tenant.api().get(path).text("sync.state")));
-        succeeded(tenant.api()
-                .post(path + "/credentials", Map.of("name", "app", "ttl", "1h"), "Idempotency-Key", account));
-    }
-
     private static long value(Tenant tenant, String account, String pointer) {
         return tenant.api()
                 .get("/v1/accounts/" + account)

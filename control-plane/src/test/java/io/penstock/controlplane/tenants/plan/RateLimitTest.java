@@ -67,7 +67,8 @@ class RateLimitTest extends PlanTest {
         Tenant tenant = onPlanWith1000Messages("rates-above");
         Answer refused = setRates(tenant, Map.of("messages", 1001));
         assertExceeds(refused, "messages_per_second");
-        assertThat(refused.text("detail")).contains("allows 1,000 messages a second for each account on each node");
+        assertThat(refused.text("detail"))
+                .contains("staff allow 1,000 messages a second for each account on each node");
         String accounts = "/v1/projects/" + tenant.project() + "/accounts";
         assertExceeds(
                 tenant.api().post(accounts, Map.of("name", "b", "rate_limits", Map.of("messages", 1001))),
