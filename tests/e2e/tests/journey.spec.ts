@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, type Page, test } from '@playwright/test';
 import { downloadCredential } from '../support/credentials.ts';
-import { duringFault } from '../support/faults.ts';
+import { duringFault, takesEffect } from '../support/faults.ts';
 import { client, expectRoundTrip, nats, store } from '../support/nats.ts';
 import { person, signUp } from '../support/person.ts';
 import { addresses, killUnderLoad, lost, status, up } from '../support/stack.ts';
@@ -44,8 +44,13 @@ async function info(url: string, stream: string, file = creds): Promise<Info> {
 
 async function leadAtNodeA(stream: string): Promise<void> {
   const { client: url } = addresses();
-  if ((await info(url, stream)).cluster.leader === 'node-a') return;
-  await must(url, creds, 'stream', 'cluster', 'step-down', stream, '--preferred', 'node-a');
+  const stepDown = async () => {
+    if ((await info(url, stream)).cluster.leader === 'node-a') return 'done';
+    const { code, output } = await nats(url, creds, 'stream', 'cluster', 'step-down', stream, '--preferred', 'node-a');
+    return code === 0 ? 'done' : output;
+  };
+  // Other suites can starve a node of the processor. It then rightly refuses to lead until it has been well for 30 s.
+  await takesEffect(stepDown, /may not lead yet: it is or was sick/, /^done$/, 120_000);
   await expect.poll(async () => (await info(url, stream)).cluster.leader).toBe('node-a');
 }
 

@@ -280,6 +280,10 @@ final class ClusterPart implements ClusterJoin {
         healthWatch.start();
     }
 
+    void serving() {
+        healthWatch.serving();
+    }
+
     void stopWatching() {
         healthWatch.close();
     }

@@ -283,6 +283,13 @@ final class JetStreamPart {
         }
     }
 
+    /** Notes that the node has finished starting. */
+    void serving() {
+        if (cluster != null) {
+            cluster.serving();
+        }
+    }
+
     boolean isWarmingUp() {
         return warmUp != null && warmUp.pending();
     }

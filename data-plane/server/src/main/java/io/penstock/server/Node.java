@@ -172,6 +172,7 @@ final class Node implements Source {
         }
         if (jetStream != null) {
             jetStream.warmUp(broker, options);
+            jetStream.serving();
         }
         state = State.RUNNING;
         log.info("Server is ready");
@@ -372,6 +373,7 @@ final class Node implements Source {
                 startJetStream(next);
                 // Again, so that the other nodes hear where the peer link listens.
                 broker.reload(PartOptions.broker(next));
+                jetStream.serving();
             } catch (FatalException | IllegalArgumentException e) {
                 stopJetStream();
                 putBack(true);

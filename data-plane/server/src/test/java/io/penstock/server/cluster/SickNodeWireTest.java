@@ -174,7 +174,7 @@ class SickNodeWireTest {
         String back = "{'placement':{'preferred':'n" + sick + "'}}";
         assertThat(client.request("$JS.API.STREAM.LEADER.STEPDOWN.S", null, back, ANSWER)
                         .toString())
-                .contains("has no replica that could lead");
+                .contains("may not lead yet: it is or was sick");
         assertThat(nodes.ask(well, "META.LEADER.STEPDOWN", back.replace('\'', '"'))
                         .toString())
                 .contains("no suitable peers");

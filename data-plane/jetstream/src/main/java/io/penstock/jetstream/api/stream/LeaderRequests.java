@@ -104,6 +104,10 @@ public final class LeaderRequests {
             if (raft.replicas().stream().noneMatch(r -> r.node().equals(preferred))) {
                 throw JsError.CLUSTER_NO_PEERS.raise(server + "not known");
             }
+            if (raft.replicas().stream().anyMatch(r -> r.node().equals(preferred) && r.avoided())) {
+                throw JsError.CLUSTER_NO_PEERS.raise(
+                        server + "may not lead yet: it is or was sick, or is short of disk");
+            }
         }
         boolean elsewhere =
                 !placement.cluster().isEmpty() && !placement.cluster().equals(options.clusterName());

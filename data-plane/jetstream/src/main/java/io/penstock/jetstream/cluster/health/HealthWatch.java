@@ -15,15 +15,11 @@ import org.slf4j.LoggerFactory;
 public final class HealthWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
 
-    private static final long STALL_SPAN_NANOS = 5_000_000_000L;
-
-    /** One pause, however long, is no series. */
-    private static final long MAX_STALL_NANOS = 1_000_000_000L;
-
     private final NodeHealth health;
     private final WatchedDisk disk;
     private final List<LoopWatch> loops;
     private final DiskProbe probe;
+    private final Stalls stalls;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("health-watch").daemon().factory());
 
@@ -41,11 +37,17 @@ public final class HealthWatch implements AutoCloseable {
         this.disk = disk;
         this.loops = loops.stream().map(LoopWatch::new).toList();
         this.probe = new DiskProbe(disk, directory);
+        this.stalls = new Stalls(clock);
     }
 
     public void start() {
         probe.start();
         var _ = thread.scheduleWithFixedDelay(this::step, 0, NodeHealth.STEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Notes that the node has finished starting. */
+    public void serving() {
+        stalls.serving(System.nanoTime());
     }
 
     private void step() {
@@ -55,8 +57,7 @@ public final class HealthWatch implements AutoCloseable {
             for (LoopWatch loop : loops) {
                 stuck = Math.max(stuck, loop.stuckMillis(now));
             }
-            long stalled = TimeUnit.NANOSECONDS.toMillis(
-                    clock.recentPauses(STALL_SPAN_NANOS, MAX_STALL_NANOS, System.nanoTime()));
+            long stalled = stalls.millis(System.nanoTime());
             if (health.step(now, new Vitals(disk.sample(now), stuck, probe.millis(), stalled))) {
                 probe.request();
             }
