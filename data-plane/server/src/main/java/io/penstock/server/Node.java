@@ -494,19 +494,7 @@ final class Node implements Source {
         if (options.portsFileDirectory() == null) {
             return;
         }
-        boolean webSocketTls = options.broker().webSocket() != null
-                && options.broker().webSocket().tls() != null;
-        PortsFile.Listeners listeners = new PortsFile.Listeners(
-                broker.clientAddress(),
-                options.broker().tls() != null,
-                monitoring == null ? null : monitoring.address(),
-                monitoring == null ? null : monitoring.secureAddress(),
-                broker.webSocketAddress(),
-                webSocketTls,
-                broker.mqttAddress(),
-                options.broker().mqtt() != null && options.broker().mqtt().tls() != null,
-                broker.clusterAddress(),
-                broker.regions().address());
+        PortsFile.Listeners listeners = PortsFile.Listeners.of(broker, options, monitoring);
         try {
             portsFile = PortsFile.write(
                     options.portsFileDirectory(), System.getProperty("penstock.executable", Main.COMMAND), listeners);

@@ -1,6 +1,8 @@
 package io.penstock.server;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.Broker;
+import io.penstock.server.config.ServerOptions;
 import io.penstock.server.json.Json;
 import io.penstock.server.json.Nodes;
 import java.io.IOException;
@@ -59,6 +61,23 @@ final class PortsFile {
             boolean mqttTls,
             InetSocketAddress cluster,
             InetSocketAddress gateway) {
+        /** @param monitoring null if the node has none */
+        static Listeners of(Broker broker, ServerOptions options, MonitoringPart monitoring) {
+            boolean webSocketTls = options.broker().webSocket() != null
+                    && options.broker().webSocket().tls() != null;
+            return new Listeners(
+                    broker.clientAddress(),
+                    options.broker().tls() != null,
+                    monitoring == null ? null : monitoring.address(),
+                    monitoring == null ? null : monitoring.secureAddress(),
+                    broker.webSocketAddress(),
+                    webSocketTls,
+                    broker.mqttAddress(),
+                    options.broker().mqtt() != null && options.broker().mqtt().tls() != null,
+                    broker.clusterAddress(),
+                    broker.regions().address());
+        }
+
         private ObjectNode toJson() {
             ObjectNode ports = Nodes.object();
             Nodes.textsIfAny(ports, "nats", urls(tls ? "tls" : "nats", client));
