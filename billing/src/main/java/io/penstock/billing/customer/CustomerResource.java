@@ -2,6 +2,7 @@ package io.penstock.billing.customer;
 
 import io.penstock.billing.customer.CustomerChanged.Change;
 import io.penstock.billing.store.Transactions;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.event.Event;
@@ -13,6 +14,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.MediaType;
+import java.util.Optional;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's directory entry and billing profile. */
@@ -27,6 +29,7 @@ public class CustomerResource {
     private final Currencies currencies;
     private final Event<CustomerChanged> changes;
     private final Printable printable;
+    private final Liabilities liabilities;
 
     CustomerResource(
             Transactions transactions,
@@ -34,13 +37,15 @@ public class CustomerResource {
             Customers customers,
             Currencies currencies,
             Event<CustomerChanged> changes,
-            Printable printable) {
+            Printable printable,
+            Liabilities liabilities) {
         this.transactions = transactions;
         this.directory = directory;
         this.customers = customers;
         this.currencies = currencies;
         this.changes = changes;
         this.printable = printable;
+        this.liabilities = liabilities;
     }
 
     @PUT
@@ -65,6 +70,12 @@ public class CustomerResource {
             BillingProfile before = BillingProfile.of(customer);
             Etags.checkLeniently(ifMatch, before.etag());
             form.writeTo(customer, currencies.offered(), printable);
+            Optional<String> cleared = BillingProfile.of(customer).neededFieldClearedSince(before);
+            if (cleared.isPresent() && liabilities.owes(org)) {
+                throw ProblemException.invalid(
+                        cleared.get(),
+                        "invoices need it, so it cannot be empty until the paid plan has ended and its last invoice is paid");
+            }
             if (!customer.currency.equals(before.currency())) {
                 changes.fire(new CustomerChanged(customer, Change.CURRENCY));
             }

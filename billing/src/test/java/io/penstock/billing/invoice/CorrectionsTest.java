@@ -47,8 +47,9 @@ class CorrectionsTest extends InvoicingTest {
     }
 
     private void profile(Org org, String country, String taxId) {
-        api().put(org.path("/billing-profile"), "{\"country\":\"%s\",\"tax_id\":\"%s\"}".formatted(country, taxId))
-                .expect(200);
+        api().put(org.path("/billing-profile"), """
+                {"legal_name":"Example Ltd","address_line1":"1 Main Street","city":"Łódź","country":"%s","tax_id":"%s"}
+                """.formatted(country, taxId)).expect(200);
     }
 
     @Test

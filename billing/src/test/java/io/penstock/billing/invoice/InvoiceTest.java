@@ -447,8 +447,9 @@ class InvoiceTest extends InvoicingTest {
     @Test
     void reissueTakesBackWhatWasCarriedForward() {
         Org org = customer("developer", "IS");
-        api().put(org.path("/billing-profile"), "{\"country\":\"IS\",\"tax_id\":\"IS123456\"}")
-                .expect(200);
+        api().put(org.path("/billing-profile"), """
+                {"legal_name":"Example ehf","address_line1":"1 Main Street","city":"Reykjavík","country":"IS","tax_id":"IS123456"}
+                """).expect(200);
         InvoiceView taxed = close(month, org);
         pay(org, taxed, taxed.total() - 10);
         transactions.change(org.id(), () -> {

@@ -92,6 +92,37 @@ class PlanChangesTest extends InvoicingTest {
     }
 
     @Test
+    void noneOfTheFourFieldsCanBeClearedUntilTheLastInvoiceIsPaid() {
+        Org org = customer(null, "US");
+        String path = org.path("/billing-profile");
+        String profile = "{\"legal_name\":\"A\",\"address_line1\":\"B\",\"city\":\"C\",\"country\":\"US\"}";
+        choose(org, "developer").expect(200);
+
+        for (String field : List.of("legal_name", "address_line1", "city", "country")) {
+            assertThat(api().put(path, profile.replace(field, "region"))
+                            .expect(422)
+                            .toString())
+                    .contains("\"field\":\"" + field, "invoices need it");
+        }
+        assertThat(api().get(path).expect(200).get("legal_name").asText()).isEqualTo("Example Ltd");
+        api().put(path, profile).expect(200);
+        choose(org, "free").expect(200);
+        close(month, org);
+        api().put(path, "{}").expect(422);
+
+        invoicesOf(org).forEach(invoice -> pay(org, invoice, invoice.total()));
+        api().put(path, "{}").expect(200);
+    }
+
+    @Test
+    void anIncompleteProfileOnAPaidPlanCanBeFilledInStepByStep() {
+        String path = newOrg("developer").path("/billing-profile");
+
+        api().put(path, "{\"city\":\"C\"}").expect(200);
+        api().put(path, "{\"country\":\"US\"}").expect(422);
+    }
+
+    @Test
     void aPaidPlanNeedsEachOfTheFourFieldsOfTheProfile() {
         Org org = newOrg();
         for (String missing : List.of("legal_name", "address_line1", "city", "country")) {
