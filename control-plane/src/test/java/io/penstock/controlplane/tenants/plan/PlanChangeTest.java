@@ -109,6 +109,18 @@ class PlanChangeTest extends PlanTest {
     }
 
     @Test
+    void aNewStreamMakesAnAccountUsedBeforeHistoryHasSeenIt() {
+        Tenant tenant = Tenant.signedUp(base, "new-stream");
+        await(() -> "synced".equals(tenant.api().get(tenant.accountPath()).text("sync.state")));
+        succeeded(tenant.api()
+                .post(tenant.accountPath() + "/streams", Map.of("name", "ORDERS", "deletion_protection", false)));
+
+        move(tenant, PRO);
+
+        assertThat(value(tenant, tenant.account(), "/connections")).isEqualTo(5_025);
+    }
+
+    @Test
     void defaultsGrowAndChosenLimitsDoNot() {
         Tenant tenant = Tenant.signedUp(base, "earlier");
         issueCredential(tenant, tenant.account());
