@@ -11,6 +11,7 @@ import jakarta.enterprise.event.Observes;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -21,12 +22,18 @@ import org.jboss.logging.Logger;
 public class Catalog implements Currencies {
     private static final Logger LOG = Logger.getLogger(Catalog.class);
 
+    /** The newest version in the catalogue that the previous release ships. */
+    private static final int PREVIOUSLY_SHIPPED = 4;
+
     private final Optional<Path> file;
     private final SoldVersions sold;
     private final Event<CatalogChanged> changes;
 
     private volatile Loaded loaded;
     private volatile String refusal;
+
+    /** What the shipped file sells while the previous release runs; null after that. */
+    private volatile PriceBook duringRoll;
 
     private record Loaded(byte[] content, PriceBook book) {}
 
@@ -51,6 +58,12 @@ public class Catalog implements Currencies {
         } catch (CatalogException mistake) {
             throw new ConfigurationException(mistake.getMessage(), Set.of("penstock.catalog.file"));
         }
+        if (file.isEmpty()
+                && sold.areReadByPreviousRelease()
+                && sold.all().stream().allMatch(version -> version.version() <= PREVIOUSLY_SHIPPED)) {
+            duringRoll = loaded.book().upTo(PREVIOUSLY_SHIPPED);
+            LOG.info("New versions of the shipped plans wait until no replica of the previous release runs");
+        }
     }
 
     public PriceBook current() {
@@ -58,7 +71,7 @@ public class Catalog implements Currencies {
         if (current == null) {
             throw new IllegalStateException("The catalogue has not been read yet");
         }
-        return current.book();
+        return Objects.requireNonNullElse(duringRoll, current.book());
     }
 
     @Override
@@ -74,6 +87,11 @@ public class Catalog implements Currencies {
     /** Picks up an edit. A refused edit is logged once and leaves the catalogue as it is. */
     @Scheduled(every = "2s", delayed = "2s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
     public void round() {
+        if (duringRoll != null && !sold.areReadByPreviousRelease()) {
+            duringRoll = null;
+            LOG.info("The new versions of the shipped plans are in force");
+            changes.fire(new CatalogChanged());
+        }
         if (file.isEmpty() || loaded == null) {
             return;
         }

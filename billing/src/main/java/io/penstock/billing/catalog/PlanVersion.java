@@ -52,6 +52,11 @@ public record PlanVersion(
                 key, version, name, description, isPublic, other, prices, meters, trialDays, dunning, moveTo);
     }
 
+    PlanVersion withoutMove() {
+        return new PlanVersion(
+                key, version, name, description, isPublic, limits, prices, meters, trialDays, dunning, null);
+    }
+
     /** What a subscriber who pays in this currency was promised, by the keys of the catalogue file. */
     Map<String, String> terms(String currency) {
         Map<String, String> terms = new TreeMap<>();

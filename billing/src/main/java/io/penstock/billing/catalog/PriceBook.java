@@ -2,6 +2,8 @@ package io.penstock.billing.catalog;
 
 import io.penstock.support.problem.ProblemException;
 import java.math.BigDecimal;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -71,6 +73,26 @@ public record PriceBook(
     /** The newest version of every plan. */
     public List<PlanVersion> offers() {
         return plans.values().stream().map(List::getLast).toList();
+    }
+
+    /** Without the versions after {@code last}, and without moves. */
+    PriceBook upTo(int last) {
+        Map<String, List<PlanVersion>> earlier = new LinkedHashMap<>();
+        plans.forEach((key, versions) -> earlier.put(
+                key,
+                versions.stream()
+                        .filter(plan -> plan.version() <= last)
+                        .map(PlanVersion::withoutMove)
+                        .toList()));
+        return new PriceBook(
+                seller,
+                bankTransferInstructions,
+                currencies,
+                paymentTermsDays,
+                firstPaidPlan,
+                taxRates,
+                defaultPlan,
+                Collections.unmodifiableMap(earlier));
     }
 
     /** A currency that the catalogue does not list has no minimum charge, and every credit in it needs approval. */

@@ -1,5 +1,6 @@
 package io.penstock.billing.catalog;
 
+import io.penstock.billing.roll.PreviousRelease;
 import io.penstock.billing.store.Transactions;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -17,8 +18,10 @@ import java.util.stream.Collectors;
 public class SoldVersions {
     private final Transactions transactions;
     private final Sql sql;
+    private final PreviousRelease previous;
 
-    SoldVersions(Transactions transactions, Sql sql) {
+    SoldVersions(Transactions transactions, Sql sql, PreviousRelease previous) {
+        this.previous = previous;
         this.transactions = transactions;
         this.sql = sql;
     }
@@ -50,6 +53,11 @@ public class SoldVersions {
     List<SoldVersion> all() {
         return transactions.worker(
                 () -> sql.list("select * from sold_plan_version order by 1, 2, 3", SoldVersions::read));
+    }
+
+    /** That release fails on a sold version that its catalogue lacks. */
+    boolean areReadByPreviousRelease() {
+        return transactions.worker(previous::runs);
     }
 
     private static SoldVersion read(ResultSet row) throws SQLException {

@@ -2,6 +2,7 @@ package io.penstock.billing.usage;
 
 import static java.time.temporal.ChronoUnit.HOURS;
 
+import io.penstock.billing.roll.PreviousRelease;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
@@ -17,14 +18,19 @@ import java.util.stream.Collectors;
 @ApplicationScoped
 public class Divisions {
     private final Sql sql;
+    private final PreviousRelease previous;
 
-    Divisions(Sql sql) {
+    Divisions(Sql sql, PreviousRelease previous) {
         this.sql = sql;
+        this.previous = previous;
     }
 
-    /** Whatever is already stored for the hour counts as before {@code at}, so add a planned change ahead of time. */
+    /**
+     * Whatever is already stored for the hour counts as before {@code at}, so add a planned change ahead of time. The previous
+     * release stores no parts, so while it runs the hour stays divided by time.
+     */
     public void add(String orgId, Instant at) {
-        if (!at.equals(at.truncatedTo(HOURS))) {
+        if (!at.equals(at.truncatedTo(HOURS)) && !previous.runs()) {
             sql.update("insert into usage_division values (?, ?) on conflict do nothing", orgId, at);
         }
     }

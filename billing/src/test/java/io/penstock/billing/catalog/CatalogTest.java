@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.billing.roll.PreviousRelease;
 import io.penstock.billing.testing.BillingTest;
+import io.penstock.billing.testing.Database;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.runtime.configuration.ConfigurationException;
 import io.quarkus.test.junit.QuarkusTest;
@@ -13,6 +15,9 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +32,9 @@ class CatalogTest extends BillingTest {
 
     @Inject
     Event<CatalogChanged> changes;
+
+    @Inject
+    PreviousRelease previous;
 
     private Catalog startedOn(Path file) {
         Catalog catalog = new Catalog(Optional.of(file), sold, changes);
@@ -59,6 +67,33 @@ class CatalogTest extends BillingTest {
         Files.writeString(file, longerTerms);
         catalog.round();
         assertThat(new CatalogHealth(catalog).call().getData()).isEmpty();
+    }
+
+    @Test
+    void theShippedFileSellsAndAnnouncesNothingNewUntilThePreviousReleaseHasGone() throws Exception {
+        // Other tests have sold plans that the shipped file lacks.
+        SoldVersions none = new SoldVersions(transactions, sql, previous) {
+            @Override
+            List<SoldVersion> all() {
+                return List.of();
+            }
+        };
+        Catalog catalog = new Catalog(Optional.empty(), none, changes);
+        try (Connection _ = Database.connectAsPreviousRelease()) {
+            catalog.start(new StartupEvent());
+            clock.advance(Duration.ofHours(1));
+            catalog.round();
+
+            assertThat(catalog.current().offers()).map(PlanVersion::version).containsExactly(4, 4, 4, 1);
+            assertThat(catalog.current().plans().values().stream().flatMap(List::stream))
+                    .allMatch(plan -> plan.moveTo() == null);
+        } finally {
+            Database.awaitEndOfPreviousRelease();
+        }
+        clock.advance(Duration.ofMinutes(1));
+        catalog.round();
+
+        assertThat(catalog.current().version("pro", 4).moveTo()).isEqualTo(5);
     }
 
     @Test

@@ -13,12 +13,15 @@ import io.penstock.billing.rating.Charge;
 import io.penstock.billing.rating.Interval;
 import io.penstock.billing.rating.Item;
 import io.penstock.billing.rating.LineKind;
+import io.penstock.billing.testing.Database;
 import io.penstock.billing.testing.InvoicingTest;
 import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageTotals;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
 import java.math.BigDecimal;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -134,6 +137,22 @@ class FairChangeTest extends InvoicingTest {
         assertThat(hours(org, invoice, line).findValuesAsText("quantity")).containsExactly("7000000000");
         addEgress(org, at, "1");
         assertThat(hours(org, invoice, line).findValuesAsText("quantity")).containsExactly("7000000000");
+    }
+
+    @Test
+    void theHourOfAnUpgradeIsDividedByTimeWhileThePreviousReleaseStoresUsage() throws SQLException {
+        Org org = customer(null, "US");
+        Instant at = day(month, 16).plusSeconds(900);
+        try (Connection _ = Database.connectAsPreviousRelease()) {
+            upgrade(org, "developer", at);
+        } finally {
+            Database.awaitEndOfPreviousRelease();
+        }
+        addEgress(org, at, "40");
+        // The previous release writes usage_hour alone.
+        transactions.tenant(org.id(), () -> sql.update("delete from usage_part"));
+
+        assertThat(close(month, org).lines().getFirst().quantity()).isEqualTo("30");
     }
 
     @Test

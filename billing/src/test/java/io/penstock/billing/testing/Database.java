@@ -55,6 +55,22 @@ public final class Database implements QuarkusTestResourceLifecycleManager {
         return connection;
     }
 
+    /** A connection with the name that a replica of 0.6.0 gives it. */
+    public static Connection connectAsPreviousRelease() throws SQLException {
+        Connection connection = connect("billing_app");
+        connection.setClientInfo("ApplicationName", "penstock-billing");
+        return connection;
+    }
+
+    /** The server ends a closed connection's process a moment later. */
+    public static void awaitEndOfPreviousRelease() throws SQLException {
+        try (Connection admin = connect("postgres");
+                Statement statement = admin.createStatement()) {
+            statement.execute("select pg_terminate_backend(pid, 30000) from pg_stat_activity"
+                    + " where application_name = 'penstock-billing'");
+        }
+    }
+
     @Override
     public void stop() {
         try {
