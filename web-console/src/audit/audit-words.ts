@@ -61,7 +61,7 @@ export function auditWords(event: Event): AuditWords {
   const { details } = event;
   const last = lastSegment(event.resource);
   if (kind === 'organization' && verb.startsWith('expiry_'))
-    return { what: 'Deletion for idleness', name: '', did: did.replace('expiry ', '') };
+    return { what: 'Automatic deletion', name: '', did: did.replace('expiry ', '') };
   if (kind === 'sso') return { what: 'Single sign-on provider', name: '', did };
   if (kind === 'sign_in_policy') return { what: 'Sign-in requirements', name: '', did };
   if (kind === 'mqtt_dead_letters') return { what, name: '', did };

@@ -28,7 +28,7 @@ export function FirstPaymentNote() {
     <div style={{ marginBottom: 24 }}>
       <Note
         tone="watch"
-        title="Traffic is capped until your first payment."
+        title="Traffic is capped until your payments cover this plan's monthly fee."
         actions={
           <Button look="primary" blocked={readOnly ?? busy} onClick={() => void openInvoice()}>
             Pay now

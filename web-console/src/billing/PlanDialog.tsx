@@ -152,10 +152,10 @@ export function PlanDialog({ subscription, plan, onClose }: Props) {
             <Obstacles org={org} plan={plan} preview={read} />
             <PlanNotices preview={read} error={call.error} />
             <Charge org={org} preview={read} />
-            {subscription.plan.price === 0 && plan.price > 0 ? (
+            {plan.price > subscription.plan.price ? (
               <p className="small ink2">
-                Traffic is capped until you have paid a monthly fee. If you near a cap before that, next month's fee is
-                invoiced early, and a card on file is charged.
+                Traffic is capped until all your payments add up to this plan's monthly fee. If you near a cap before
+                that, next month's fee is invoiced early, and a card on file is charged.
               </p>
             ) : null}
             <Allowances plan={plan} preview={read} />

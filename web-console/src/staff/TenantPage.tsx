@@ -75,8 +75,8 @@ function Notices({ org }: { org: string }) {
         </Note>
       ) : null}
       {expiresAt && !heldSince ? (
-        <Note tone="watch" title={`Idle, and deleted from ${dayText(expiresAt)}.`}>
-          Its owners have been warned. Any activity ends the countdown.
+        <Note tone="watch" title={`Idle or never paid, and deleted from ${dayText(expiresAt)}.`}>
+          Its owners have been warned. Activity ends an idle tenant's countdown, and payment an unpaid one's.
         </Note>
       ) : null}
     </div>

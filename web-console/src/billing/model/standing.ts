@@ -115,7 +115,7 @@ export function standingBanner(standing: Standing, project?: Cause & { name: str
         act: 'Compare plans',
       });
     case 'first_payment_due':
-      return restricted(standing, 'The traffic allowed before a first payment is used up.', 'Paying ends the caps.', {
+      return restricted(standing, 'The traffic allowed before the fee is paid is used up.', 'Paying ends the caps.', {
         page: 'plan',
         act: 'See the caps and pay',
       });

@@ -274,7 +274,7 @@ UsageSummary:
 
 FirstPayment:
   type: object
-  description: Until its first payment, an organisation on a paid plan has these caps and the byte rates of the default plan.
+  description: Until its payments cover the monthly fee, an organisation on a paid plan has these caps and lower byte rates.
   required: [missing, caps]
   properties:
     missing: {type: integer, description: 'What the payment still lacks, in the minor unit of the currency.', format: int64}
@@ -285,7 +285,7 @@ FirstPaymentCap:
   required: [meter, used, cap]
   properties:
     meter: {$ref: '#/components/schemas/Meter'}
-    used: {type: string, description: 'GB on paid plans, in all months.', pattern: '^-?[0-9]+(\.[0-9]+)?$'}
+    used: {type: string, description: 'GB on plans that are not paid for, in all months.', pattern: '^-?[0-9]+(\.[0-9]+)?$'}
     cap: {type: string, description: In GB., pattern: '^-?[0-9]+(\.[0-9]+)?$'}
 
 UsageEstimate:

@@ -77,9 +77,9 @@ class BudgetMail {
                 orgId,
                 "unpaid:" + spending.period() + ":" + size + ":" + percent + ":"
                         + cap.meter().key(),
-                "You have used " + percent + " % of the " + name + " allowed before your first payment",
+                "You have used " + percent + " % of the " + name + " allowed before your plan is paid for",
                 "Your organisation has used " + percent + " % of the " + size + " GB of " + name
-                        + " that its plan allows before a first payment. "
+                        + " that its plan allows until your payments cover its monthly fee. "
                         + consequence(cap.meter(), percent, " until you pay.")
                         + "\n\nThe caps end as soon as " + missing + " has arrived. If your open invoices ask for less,"
                         + " we may invoice next month's fee now, and charge a card on file."

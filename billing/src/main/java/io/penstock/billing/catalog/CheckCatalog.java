@@ -63,14 +63,28 @@ public final class CheckCatalog {
     }
 
     private static void printUnpaid(PriceBook book, PlanVersion plan, UnitCosts costs, PrintStream out) {
-        WorstCase worst = WorstCase.ofUnpaid(book, plan, costs);
-        BigDecimal fee = Losses.fee(plan, costs.currency());
-        String multiple = worst.total()
-                .filter(_ -> fee.signum() > 0)
-                .map(cost -> ", " + cost.divide(fee, 1, RoundingMode.UP) + " times its fee")
-                .orElse("");
-        out.printf("%s, in all until a first payment: %s%s%n", plan.key(), total(worst, costs), multiple);
+        WorstCase worst = WorstCase.ofUnpaid(book, plan, book.defaultVersion(), costs);
+        out.printf("%s, in all until a first payment: %s%n", plan.key(), inFees(worst, plan, costs));
         worst.rows().stream().filter(row -> row.cost() != null).forEach(row -> print(row, costs, out));
+        for (PlanVersion cheaper : book.offers()) {
+            if (cheaper.isPublic()
+                    && cheaper.priced()
+                    && UnpaidTerms.firstPayment(book, cheaper, costs.currency())
+                            < UnpaidTerms.firstPayment(book, plan, costs.currency())) {
+                out.printf(
+                        "%s, in all if only %s is paid for: %s%n",
+                        plan.key(), cheaper.key(), inFees(WorstCase.ofUnpaid(book, plan, cheaper, costs), plan, costs));
+            }
+        }
+    }
+
+    private static String inFees(WorstCase worst, PlanVersion plan, UnitCosts costs) {
+        BigDecimal fee = Losses.fee(plan, costs.currency());
+        return total(worst, costs)
+                + worst.total()
+                        .filter(_ -> fee.signum() > 0)
+                        .map(cost -> ", " + cost.divide(fee, 1, RoundingMode.UP) + " times its fee")
+                        .orElse("");
     }
 
     /** A version whose subscribers are being moved is left out. */

@@ -18,6 +18,9 @@ record WorstCase(List<Row> rows) {
     /** From the start of the longest month to its invoice. */
     private static final int DAYS_TO_INVOICE = 34;
 
+    /** From {@code pending_deletion}: up to 7 days until the control plane's next check, 30 of notice, and 2 for its steps. */
+    private static final int DAYS_TO_DELETE = 39;
+
     private static final BigDecimal DAYS_A_MONTH = BigDecimal.valueOf(30);
 
     /**
@@ -42,15 +45,17 @@ record WorstCase(List<Row> rows) {
                 capped.put(meter, capped(terms.included()));
             }
         });
-        return of(UnpaidTerms.of(book, plan).plan().limits(), capped, costs);
+        return of(UnpaidTerms.of(book, plan, book.defaultVersion()).plan().limits(), capped, costs);
     }
 
     /**
      * The whole time on a paid plan without a first payment. Its caps hold once, whatever the months. Storage and archive
-     * are full from the first day until the operator may delete them.
+     * are full from the first day until the control plane deletes them.
+     *
+     * @param covered the dearest plan that is paid for, or the default plan
      */
-    static WorstCase ofUnpaid(PriceBook book, PlanVersion plan, UnitCosts costs) {
-        UnpaidTerms terms = UnpaidTerms.of(book, plan);
+    static WorstCase ofUnpaid(PriceBook book, PlanVersion plan, PlanVersion covered, UnitCosts costs) {
+        UnpaidTerms terms = UnpaidTerms.of(book, plan, covered);
         Map<PricedMeter, MeterTerms> capped = new EnumMap<>(PricedMeter.class);
         terms.caps().forEach((meter, cap) -> capped.put(meter, capped(cap)));
         List<String> stored = List.of(PricedMeter.STORAGE.key(), PricedMeter.ARCHIVE.key());
@@ -66,7 +71,8 @@ record WorstCase(List<Row> rows) {
         if (plan.dunning() == null) {
             return Row.unbounded(month.name());
         }
-        int days = DAYS_TO_INVOICE + book.paymentTermsDays() + plan.dunning().pendingDeletionAfterDays();
+        int days =
+                DAYS_TO_INVOICE + book.paymentTermsDays() + plan.dunning().pendingDeletionAfterDays() + DAYS_TO_DELETE;
         BigDecimal cost = month.cost().multiply(BigDecimal.valueOf(days)).divide(DAYS_A_MONTH, MathContext.DECIMAL64);
         return new Row(month.name(), month.gigabytes(), cost, month.bound() + " for " + days + " days");
     }

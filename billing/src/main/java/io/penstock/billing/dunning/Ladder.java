@@ -21,7 +21,7 @@ public final class Ladder {
                 .toList()),
         /** Clients are refused. All data is kept. */
         SUSPENDED(List.of(0, 7, 14, 21, 27)),
-        /** As suspended, and nothing more is charged. Only the operator deletes data. */
+        /** As suspended, and nothing more is charged. Billing itself deletes no data. */
         PENDING_DELETION(List.of(0));
 
         @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.

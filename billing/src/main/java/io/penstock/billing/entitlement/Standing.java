@@ -85,7 +85,7 @@ public record Standing(
         String text = switch (budget.reason()) {
             case "allowance_used" -> "The plan's allowance is used up. " + effect + " until next month or an upgrade.";
             case BudgetRestriction.FIRST_PAYMENT_DUE ->
-                "The traffic that the plan allows before a first payment is used up. " + effect
+                "The traffic that the plan allows before its fee is paid is used up. " + effect
                         + " until you pay. See Billing.";
             default -> "A budget is spent. " + effect + " until next month, or until the budget is raised or lifted.";
         };

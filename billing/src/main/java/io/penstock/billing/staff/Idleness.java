@@ -8,14 +8,16 @@ import io.penstock.billing.customer.Liabilities;
 import io.penstock.billing.entitlement.Entitlements;
 import io.penstock.billing.entitlement.Restriction;
 import io.penstock.billing.entitlement.Standing;
+import io.penstock.billing.hold.Hold;
 import io.penstock.billing.metering.IntakeProgress;
+import io.penstock.billing.subscription.FirstPayment;
 import io.penstock.billing.subscription.Subscriptions;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Tells the control plane what billing knows before an idle organisation expires, in a worker's transaction. */
+/** Tells the control plane what billing knows before an idle or unpaid organisation expires, in a worker's transaction. */
 @ApplicationScoped
 class Idleness {
     private static final Duration MAX_LAG = Duration.ofMinutes(15);
@@ -29,13 +31,16 @@ class Idleness {
     private final Credits credits;
     private final Activity activity;
     private final IntakeProgress intake;
+    private final FirstPayment firstPayment;
+    private final Hold hold;
 
     /**
      * @param mayExpire the organisation is on the free default plan, unrestricted, and has neither debt nor credit
      * @param usageComplete nothing suggests that usage of the organisation is missing
      * @param activeUntil null if no client was ever seen
+     * @param unpaidSince when an organisation that has never paid its plan's fee reached the end of dunning; otherwise null
      */
-    public record Report(boolean mayExpire, boolean usageComplete, Instant activeUntil) {}
+    public record Report(boolean mayExpire, boolean usageComplete, Instant activeUntil, Instant unpaidSince) {}
 
     Idleness(
             Sql sql,
@@ -46,7 +51,9 @@ class Idleness {
             Liabilities liabilities,
             Credits credits,
             Activity activity,
-            IntakeProgress intake) {
+            IntakeProgress intake,
+            FirstPayment firstPayment,
+            Hold hold) {
         this.sql = sql;
         this.clock = clock;
         this.catalog = catalog;
@@ -56,6 +63,8 @@ class Idleness {
         this.credits = credits;
         this.activity = activity;
         this.intake = intake;
+        this.firstPayment = firstPayment;
+        this.hold = hold;
     }
 
     Report of(String orgId) {
@@ -69,7 +78,17 @@ class Idleness {
                 && credits.balance(orgId) == 0;
         // The progress is read first, so the hours hold at least what it promises.
         boolean complete = intakeIsCurrent() && !missesUsage(orgId);
-        return new Report(mayExpire, complete, activity.activeUntil(orgId).orElse(null));
+        boolean unpaid = standing.state() == Standing.State.PENDING_DELETION
+                && firstPayment.awaited(orgId).isPresent()
+                && !mayMissAPayment(orgId);
+        return new Report(
+                mayExpire, complete, activity.activeUntil(orgId).orElse(null), unpaid ? standing.since() : null);
+    }
+
+    /** A restored database may lack a payment, and a large one is booked only once a second staff member approves it. */
+    private boolean mayMissAPayment(String orgId) {
+        return hold.isHeld()
+                || sql.exists("select 1 from credit where org_id = ? and state = 'PENDING_APPROVAL' limit 1", orgId);
     }
 
     /** An empty stream also counts as read to its end, so a report must have arrived too. */

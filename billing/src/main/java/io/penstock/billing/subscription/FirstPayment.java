@@ -2,6 +2,7 @@ package io.penstock.billing.subscription;
 
 import io.penstock.billing.catalog.Catalog;
 import io.penstock.billing.catalog.PlanVersion;
+import io.penstock.billing.catalog.PriceBook;
 import io.penstock.billing.catalog.UnpaidTerms;
 import io.penstock.billing.customer.Customer;
 import io.penstock.billing.customer.Customers;
@@ -29,7 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Bounds an organisation on a paid plan until the operator holds a first payment from it. Nothing records that payment,
+ * Bounds an organisation on a paid plan until the operator holds that plan's fee from it. Nothing records that payment,
  * so the bounds return if the money goes back. Methods run in the caller's transaction.
  */
 @ApplicationScoped
@@ -47,7 +48,7 @@ public class FirstPayment {
     private final Hold hold;
     private final Event<SubscriptionChanged> changes;
 
-    /** {@code missing} is in minor units. The caps count all traffic on paid plans, in every month. */
+    /** {@code missing} is in minor units. The caps count the traffic of every month on plans that are not paid for. */
     public record Awaited(long missing, List<Estimate.Cap> caps) {}
 
     FirstPayment(
@@ -78,7 +79,7 @@ public class FirstPayment {
     /** The present plan as it holds now, which means with lower rates before the first payment and in a trial without one. */
     public PlanVersion planInForce(String orgId) {
         PlanVersion plan = subscriptions.current(orgId).plan();
-        return missing(orgId) > 0 ? UnpaidTerms.of(catalog.current(), plan).plan() : plan;
+        return missing(orgId) > 0 ? terms(orgId, plan).plan() : plan;
     }
 
     /** Empty if nothing waits for a payment. A trial is never charged, and has caps of its own. */
@@ -91,7 +92,7 @@ public class FirstPayment {
         Usage used = unpaidUsage(orgId);
         return Optional.of(new Awaited(
                 missing,
-                UnpaidTerms.of(catalog.current(), subscription.plan()).caps().entrySet().stream()
+                terms(orgId, subscription.plan()).caps().entrySet().stream()
                         .map(cap -> new Estimate.Cap(
                                 cap.getKey(),
                                 new BigDecimal(used.of(cap.getKey().key()), 9),
@@ -155,8 +156,27 @@ public class FirstPayment {
         if (!plan.priced() || isApproved(row)) {
             return 0;
         }
-        long least = UnpaidTerms.firstPayment(catalog.current(), plan, customers.get(orgId).currency);
-        return Math.max(0, least - ledger.balance(orgId, LedgerAccount.CASH) + disputed(orgId));
+        return Math.max(0, needed(orgId, plan) - paid(orgId));
+    }
+
+    /** Whether the organisation has paid for this or any public plan, or needs no payment. An upgrade does not end that. */
+    boolean hasPaidForAPlan(String orgId) {
+        PlanVersion plan = subscriptions.current(orgId).plan();
+        return missing(orgId) == 0
+                || paid(orgId) >= UnpaidTerms.leastPayment(catalog.current(), plan, customers.get(orgId).currency);
+    }
+
+    private long needed(String orgId, PlanVersion plan) {
+        return UnpaidTerms.firstPayment(catalog.current(), plan, customers.get(orgId).currency);
+    }
+
+    private long paid(String orgId) {
+        return ledger.balance(orgId, LedgerAccount.CASH) - disputed(orgId);
+    }
+
+    private UnpaidTerms terms(String orgId, PlanVersion plan) {
+        PriceBook book = catalog.current();
+        return UnpaidTerms.of(book, plan, UnpaidTerms.coveredBy(book, paid(orgId), customers.get(orgId).currency));
     }
 
     /** An organisation that the operator created on a plan has approval for that plan. */
@@ -178,10 +198,11 @@ public class FirstPayment {
 
     private Usage unpaidUsage(String orgId) {
         String approved = approvedPlan(subscriptions.row(orgId));
+        long paid = paid(orgId);
         Instant end = BillingPeriod.of(subscriptions.now()).end();
         return subscriptions.timeline(orgId).phases().stream()
                 .filter(Phase::chargeable)
-                .filter(phase -> !phase.plan().key().equals(approved))
+                .filter(phase -> !phase.plan().key().equals(approved) && needed(orgId, phase.plan()) > paid)
                 .map(phase -> usage.between(
                         orgId, phase.start(), Objects.requireNonNullElse(phase.end(), end), UsageTotals.EVERYTHING))
                 .reduce(Usage.NONE, Usage::plus);

@@ -158,7 +158,7 @@ public class PlanChanges {
         // A downgrade that was due at once has had its mail from the schedule.
         boolean mailed = quote.action() == Quote.Action.DOWNGRADE && row.scheduledPlan == null;
         if (row.revision != revision && !mailed) {
-            mail.chosen(customer, row, quote);
+            mail.chosen(customer, row, quote, firstPayment.missing(orgId));
         }
         if (quote.action() != Quote.Action.UPGRADE) {
             return Optional.empty();

@@ -44,8 +44,12 @@ class PlanMail {
                 "Our staff have put " + customer.name + " on the " + plan.name() + " plan." + fee(customer, plan));
     }
 
-    /** Confirms a tenant's choice. Tenants can repeat that at will, so the daily bound applies. */
-    void chosen(Customer customer, SubscriptionRow row, Quote quote) {
+    /**
+     * Confirms a tenant's choice. Tenants can repeat that at will, so the daily bound applies.
+     *
+     * @param missing what must still be paid to end the plan's caps
+     */
+    void chosen(Customer customer, SubscriptionRow row, Quote quote, long missing) {
         String plan = quote.target().name();
         String subject = switch (quote.action()) {
             case KEEP -> "You stay on " + plan;
@@ -68,6 +72,12 @@ class PlanMail {
         };
         String text =
                 customer.name + " has chosen the " + plan + " plan." + fee(customer, quote.target()) + "\n" + detail;
+        if (missing > 0
+                && (quote.action() == Quote.Action.UPGRADE || quote.action() == Quote.Action.UPGRADE_BILLED_LATER)) {
+            text += "\nUntil " + Money.format(missing, customer.currency)
+                    + " has arrived, including any charge for this upgrade,"
+                    + " traffic on this plan is capped at one month's allowance. To end the caps sooner, choose Pay now.";
+        }
         notices.sendOptional(
                 customer.orgId, "plan-chosen-" + row.revision, subject, withLink(customer, text), List.of());
     }

@@ -49,14 +49,14 @@ class UnpaidOwners implements Liabilities {
     }
 
     /**
-     * Whether money or credit has settled an invoice, and the plan waits for no first payment. An amount that was carried
+     * Whether money or credit has settled an invoice, and a plan is paid for. An amount that was carried
      * forward or reversed does not count.
      */
     boolean hasPaid(String orgId) {
         return sql.first("""
                         select from invoice
                         where org_id = ? and status = 'PAID' and amount_paid + credits_applied > amount_rebilled limit 1
-                        """, row -> true, orgId).isPresent() && firstPayment.missing(orgId) == 0;
+                        """, row -> true, orgId).isPresent() && firstPayment.hasPaidForAPlan(orgId);
     }
 
     /**

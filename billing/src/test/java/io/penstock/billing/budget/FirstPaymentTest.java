@@ -119,10 +119,10 @@ class FirstPaymentTest extends PayingTest {
         assertThat(entitlement(org).at("/standing/message").asText()).contains("until you pay");
         assertThat(awaited())
                 .hasToString(
-                        "{\"missing\":2900,\"caps\":[{\"meter\":\"egress_bytes\",\"used\":\"1200\",\"cap\":\"1000\"}]}");
+                        "{\"missing\":19900,\"caps\":[{\"meter\":\"egress_bytes\",\"used\":\"1200\",\"cap\":\"1000\"}]}");
         assertThat(mails(org, "You have used"))
                 .hasSize(3)
-                .allMatch(mail -> mail.contains("29.00 USD") && mail.contains("Pay now"));
+                .allMatch(mail -> mail.contains("199.00 USD") && mail.contains("Pay now"));
         assertThat(invoices()).hasSize(1);
 
         markPaid(org, invoices().getFirst(), null).expect(200);
@@ -131,6 +131,83 @@ class FirstPaymentTest extends PayingTest {
         assertThat(afterEgress(50_000)).isEqualTo(SERVED);
         assertThat(awaited().isNull()).isTrue();
         payNow(org).expect(409);
+    }
+
+    @Test
+    void payingForDeveloperEndsOnlyItsCapsAndItsTrafficTakesNothingOfPros() {
+        choose("developer");
+        markPaid(org, invoices().getFirst(), null).expect(200);
+        assertThat(afterEgress(5000)).isEqualTo(SERVED);
+
+        choose("pro");
+
+        assertThat(afterRound()).isEqualTo(SERVED);
+        assertThat(awaited().get("missing").asLong()).isEqualTo(17_000);
+        assertThat(mails(org, "Your plan is now Pro"))
+                .singleElement()
+                .asString()
+                .contains("Until 170.00 USD has arrived", "Pay now");
+        assertThat(afterEgress(999)).isEqualTo(SERVED);
+        assertThat(afterEgress(201)).isEqualTo(DISCONNECTED);
+
+        markPaid(org, payNow(org).expect(200).get("id").asText(), null).expect(200);
+        assertThat(afterRound()).isEqualTo(SERVED);
+    }
+
+    @Test
+    void aCardHolderWhoUpgradesIsNeverStoppedUnlessItDisputesTheCharge() {
+        String card = addCard(org);
+        choose("developer");
+        lateInTheMonth();
+        choose("pro");
+        assertThat(afterEgress(800)).isEqualTo(SERVED);
+        pass(Duration.ofMinutes(1));
+        assertThat(afterEgress(5000)).isEqualTo(SERVED);
+
+        stripe.dispute(card);
+        deliver(stripe.takeWebhooks(card));
+        pass(Duration.ofSeconds(1));
+
+        assertThat(afterRound()).isEqualTo(DISCONNECTED);
+    }
+
+    @Test
+    void anOwnerWhoHasPaidForDeveloperIsNotBlockedElsewhereByAnUpgrade() {
+        choose("developer");
+        markPaid(org, invoices().getFirst(), null).expect(200);
+        choose("pro");
+        Org second = payingOrg();
+        api().post("/owner-moves", "{\"from\":\"%s\",\"to\":\"%s\"}".formatted(org.ownerEmail(), second.ownerEmail()))
+                .expect(204);
+
+        api().put(second.path("/subscription"), "{\"plan\":\"pro\"}").expect(200);
+    }
+
+    @Test
+    void onlyAPlanThatWasNeverPaidForIsReportedForDeletionAndOnlyAtTheEndOfDunning() {
+        choose("pro");
+        String invoice = invoices().getFirst();
+        pass(Duration.ofDays(57));
+        assertThat(isReportedUnpaid()).isFalse();
+        pass(Duration.ofDays(2));
+        assertThat(isReportedUnpaid()).isTrue();
+
+        transactions.worker(() -> sql.update("update billing_hold set state = 'HELD'"));
+        try {
+            assertThat(isReportedUnpaid()).isFalse();
+        } finally {
+            transactions.worker(() -> sql.update("update billing_hold set state = 'RUNNING'"));
+        }
+
+        markPaid(org, invoice, null).expect(200);
+        issue(org, 19_900);
+        pass(Duration.ofDays(59));
+        assertThat(standing(org)).startsWith("pending_deletion");
+        assertThat(isReportedUnpaid()).isFalse();
+    }
+
+    private boolean isReportedUnpaid() {
+        return api().get("/staff/tenants/" + org.id() + "/idleness").expect(200).hasNonNull("unpaid_since");
     }
 
     @Test
@@ -158,7 +235,7 @@ class FirstPaymentTest extends PayingTest {
         String ahead = invoices().getFirst();
         assertThat(invoices()).hasSize(2);
 
-        markPaid(org, ahead, 2899L).expect(200);
+        markPaid(org, ahead, 19_899L).expect(200);
         assertThat(afterRound()).isEqualTo(DISCONNECTED);
         staff(org, "/credits", "{\"amount\":1,\"reason\":\"Statement 3\",\"prepaid\":true}")
                 .expect(201);

@@ -63,7 +63,7 @@ class WorstCaseTest {
     }
 
     @Test
-    void aStrangerCostsAtMostSevenFeesBeforeAFirstPaymentOnEveryShippedPlan() throws IOException {
+    void aStrangerCostsAtMostTenFeesBeforeAFirstPaymentOnEveryShippedPlan() throws IOException {
         CatalogFile file = CatalogFile.parse("plans.yaml", CatalogFile.shipped());
         String manual = Files.readString(Path.of("../docs/operations/costs.md"));
 
@@ -71,10 +71,11 @@ class WorstCaseTest {
                 .filteredOn(PlanVersion::priced)
                 .hasSize(2)
                 .allSatisfy(plan -> {
-                    BigDecimal most = WorstCase.ofUnpaid(file.book(), plan, file.unitCosts())
+                    BigDecimal most = WorstCase.ofUnpaid(
+                                    file.book(), plan, file.book().defaultVersion(), file.unitCosts())
                             .total()
                             .orElseThrow();
-                    assertThat(most).isLessThanOrEqualTo(BigDecimal.valueOf(7 * plan.price("USD"), 2));
+                    assertThat(most).isLessThanOrEqualTo(BigDecimal.valueOf(10 * plan.price("USD"), 2));
                     assertThat(manual)
                             .contains("| %s | %s | %s |"
                                     .formatted(
@@ -85,17 +86,39 @@ class WorstCaseTest {
     }
 
     @Test
+    void payingForDeveloperLeavesProBoundedAtDevelopersRates() throws IOException {
+        CatalogFile file = CatalogFile.parse("plans.yaml", CatalogFile.shipped());
+        PriceBook book = file.book();
+        PlanVersion pro = book.version("pro", 5);
+        PlanVersion covered = UnpaidTerms.coveredBy(book, 19_899, "USD");
+
+        BigDecimal most =
+                WorstCase.ofUnpaid(book, pro, covered, file.unitCosts()).total().orElseThrow();
+
+        assertThat(UnpaidTerms.firstPayment(book, pro, "USD")).isEqualTo(19_900);
+        assertThat(UnpaidTerms.coveredBy(book, 2899, "USD").key()).isEqualTo("free");
+        assertThat(UnpaidTerms.of(book, pro, covered).plan().limits())
+                .containsEntry("bytes_per_second", 200L << 20)
+                .containsEntry("egress_bytes_per_second", 200L << 20);
+        assertThat(most).isLessThanOrEqualTo(BigDecimal.valueOf(10 * 199));
+        assertThat(Files.readString(Path.of("../docs/operations/costs.md")))
+                .contains("| Pro, with only Developer paid for | 199 | %s |"
+                        .formatted(most.setScale(2, RoundingMode.HALF_UP)));
+    }
+
+    @Test
     void unpaidTimeHasItsCapsOnceTheDefaultPlansRatesAndFullStorageUntilDeletion() {
         CatalogFile file = CatalogFile.parse("plans.yaml", CatalogFile.shipped());
 
-        List<WorstCase.Row> rows = WorstCase.ofUnpaid(file.book(), file.book().version("pro", 5), file.unitCosts())
+        List<WorstCase.Row> rows = WorstCase.ofUnpaid(
+                        file.book(), file.book().version("pro", 5), file.book().defaultVersion(), file.unitCosts())
                 .rows();
 
-        // 1,200 GB at 0.11; 32 MiB for 50 accounts, 3 nodes and 30 s; 1 TiB at 0.08 for 92 of 30 days.
+        // 1,200 GB at 0.11; 32 MiB for 50 accounts, 3 nodes and 30 s; 1 TiB at 0.08 for 131 of 30 days.
         assertThat(row(rows, "egress_bytes").cost()).isEqualByComparingTo("132");
         assertThat(row(rows, "egress_bytes_per_second").gigabytes()).isEqualByComparingTo("150.994944");
         assertThat(row(rows, "storage_byte_seconds").cost().setScale(2, RoundingMode.HALF_UP))
-                .isEqualByComparingTo("269.75");
+                .isEqualByComparingTo("384.10");
     }
 
     @Test
@@ -114,7 +137,10 @@ class WorstCaseTest {
     @Test
     void theCommandNamesEachPriceBelowItsCostInAnyTierAndCurrency(@TempDir Path folder) throws IOException {
         assertThat(check(folder, SHIPPED))
-                .contains("No price for further use is below its cost", "pro, in all until a first payment: ");
+                .contains(
+                        "No price for further use is below its cost",
+                        "pro, in all until a first payment: ",
+                        "pro, in all if only developer is paid for: ");
 
         assertThat(check(folder, SHIPPED.replace("        move_to: 5\n", "")))
                 .contains(

@@ -66,6 +66,47 @@ class IdleExpiryTest extends PlanTest {
     }
 
     @Test
+    void anOrganisationThatNeverPaidIsDeletedAfterBothWarningsWithoutAnySettingAndDespiteSignIns() throws SQLException {
+        report.putAll(Map.of("may_expire", false, "unpaid_since", start.toString()));
+        restrict(tenant, "pending_deletion", "stop_all", "payment_overdue");
+
+        roundsWithoutIdleExpiryOn(1, 23);
+        assertThat(bean(MockMailbox.class).getMailsSentTo(tenant.email()))
+                .filteredOn(mail -> mail.getSubject().contains("will be deleted"))
+                .singleElement()
+                .matches(mail -> mail.getText().contains("To keep it, pay them"));
+        PostgresResource.force(
+                "update app_user set last_login_at = '" + day(23) + "' where email = '" + tenant.email() + "'");
+        roundsWithoutIdleExpiryOn(24, 30);
+        assertThat(warnings()).isEqualTo(2);
+        assertThat(isClosed()).isFalse();
+
+        roundsWithoutIdleExpiryOn(31);
+
+        assertThat(isClosed()).isTrue();
+    }
+
+    @Test
+    void aPaymentEndsTheCountdownAndIdlenessStartsNoneUnlessItIsTurnedOn() {
+        report.put("unpaid_since", start.toString());
+        expiry.check(tenant.org(), null, day(1));
+        expiry.check(tenant.org(), null, day(24));
+        report.remove("unpaid_since");
+
+        expiry.check(tenant.org(), null, day(31));
+        expiry.check(tenant.org(), null, day(400));
+
+        assertThat(isClosed()).isFalse();
+        assertThat(warnings()).isEqualTo(2);
+    }
+
+    private void roundsWithoutIdleExpiryOn(int... days) {
+        for (int number : days) {
+            expiry.round(null, Clock.fixed(day(number), ZoneOffset.UTC));
+        }
+    }
+
+    @Test
     void theWarningNamesTheOrganisationAsText() throws SQLException {
         PostgresResource.force("update organization set name = '<i>Shop</i>' where id = '" + tenant.org() + "'");
 

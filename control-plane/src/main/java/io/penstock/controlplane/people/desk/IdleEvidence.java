@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 
-/** Finds out since when nobody has used an organisation, from billing's meters and the control plane's own records. */
+/** Finds out since when nobody has used an organisation or paid for it, from billing's meters and the control plane's own records. */
 @ApplicationScoped
 class IdleEvidence {
     private final Billing billing;
@@ -47,6 +47,9 @@ class IdleEvidence {
 
     record IdleSince(Instant time) implements Finding {}
 
+    /** The organisation has never paid its plan's fee, and dunning ended at this time. Activity changes nothing. */
+    record UnpaidSince(Instant time) implements Finding {}
+
     /** The organisation does not expire as it is now. */
     record Exempt() implements Finding {}
 
@@ -65,6 +68,9 @@ class IdleEvidence {
                 return new Unknown();
             }
             JsonNode report = json.readTree(answer.body());
+            if (report.hasNonNull("unpaid_since")) {
+                return new UnpaidSince(Instant.parse(report.get("unpaid_since").asText()));
+            }
             if (!report.path("may_expire").booleanValue()) {
                 return new Exempt();
             }
@@ -79,7 +85,10 @@ class IdleEvidence {
 
     /** Adds sign-ins, API calls, changes, holds and other organisations' use, in the organisation's transaction. */
     Finding withOwnRecords(String org, Finding metered) {
-        if (closing.isClosed(org) || holds.isHeld(org) || sharesWithOthers(org) || hasBlockedMember(org)) {
+        if (closing.isClosed(org) || holds.isHeld(org) || hasBlockedMember(org)) {
+            return new Exempt();
+        }
+        if (!(metered instanceof UnpaidSince) && sharesWithOthers(org)) {
             return new Exempt();
         }
         if (!(metered instanceof IdleSince(Instant clients))) {

@@ -28,8 +28,8 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
 /**
- * Deletes Free organisations that nobody uses, after two warnings. Each step needs fresh evidence of idleness, and a
- * warning counts only when the mail server has accepted it for every owner.
+ * Deletes organisations after two warnings: Free ones that nobody uses, and those that never paid for their plan. Each step
+ * needs fresh evidence, and a warning counts only when the mail server has accepted it for every owner.
  */
 @Startup
 @ApplicationScoped
@@ -67,6 +67,26 @@ public class IdleExpiry {
         }
     }
 
+    private record Warning(Countdown countdown, Cause cause) {}
+
+    private enum Cause {
+        IDLE("unused", "Nobody has used your Free organisation for a long time.", "sign in or connect a client"),
+        UNPAID(
+                "unpaid",
+                "Your organisation has never paid for its plan, and its invoices are long overdue.",
+                "pay them");
+
+        final String word;
+        final String fact;
+        final String remedy;
+
+        Cause(String word, String fact, String remedy) {
+            this.word = word;
+            this.fact = fact;
+            this.remedy = remedy;
+        }
+    }
+
     private record Owner(String id, String email) {}
 
     IdleExpiry(
@@ -97,7 +117,7 @@ public class IdleExpiry {
 
     /** In the organisation's transaction. Empty unless its owners have been warned. */
     Optional<Instant> expiresAt(String org) {
-        return after.map(_ -> countdown(org))
+        return Optional.of(countdown(org))
                 .filter(running -> running.warnings() > 0)
                 .map(Countdown::expiresAt);
     }
@@ -105,14 +125,17 @@ public class IdleExpiry {
     @Scheduled(every = "1h", delayed = "15m", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
     @RunOnVirtualThread
     void round() {
-        after.ifPresent(idleFor -> round(idleFor, clock));
+        round(after.orElse(null), clock);
     }
 
-    /** Checks the organisations that are due, for at most ten minutes. */
+    /** Checks the organisations that are due, for at most ten minutes. {@code idleFor} is null if idle ones never expire. */
     public void round(Duration idleFor, Clock time) {
         Instant end = time.instant().plus(Duration.ofMinutes(10));
-        tenancy.worker(() ->
-                sql.update("insert into idle_watch (org_id) select org_id from directory_task on conflict do nothing"));
+        String watched = idleFor != null
+                ? "directory_task"
+                : "entitlement where document::jsonb #>> '{standing,state}' = 'pending_deletion'";
+        tenancy.worker(() -> sql.update(
+                "insert into idle_watch (org_id) select org_id from " + watched + " on conflict do nothing"));
         while (time.instant().isBefore(end)) {
             Instant now = time.instant();
             Optional<String> due = tenancy.worker(() -> sql.first(
@@ -134,40 +157,47 @@ public class IdleExpiry {
 
     /** Takes the organisation's next step, if one is due. */
     public void check(String org, Duration idleFor, Instant now) {
-        IdleEvidence.Finding billed = evidence.fromBilling(org);
-        IdleEvidence.Finding metered = billed instanceof IdleEvidence.IdleSince idle
-                        && !idle.time().plus(idleFor).isAfter(now)
-                ? clients.confirm(org, idle, now)
-                : billed;
+        IdleEvidence.Finding metered = switch (evidence.fromBilling(org)) {
+            case IdleEvidence.IdleSince _ when idleFor == null -> new IdleEvidence.Exempt();
+            case IdleEvidence.IdleSince idle
+            when !idle.time().plus(idleFor).isAfter(now) -> clients.confirm(org, idle, now);
+            case IdleEvidence.Finding other -> other;
+        };
         tenancy.runAs(org, Actors.SYSTEM, scope -> advance(scope, metered, idleFor, now))
-                .ifPresent(countdown -> warn(org, countdown, now));
+                .ifPresent(warning -> warn(org, warning, now));
     }
 
-    /** Returns the countdown if a warning is due. */
-    private Optional<Countdown> advance(Scope scope, IdleEvidence.Finding metered, Duration idleFor, Instant now) {
-        String org = scope.orgId();
-        pool.lock(org);
-        IdleEvidence.Finding finding = evidence.withOwnRecords(org, metered);
-        Countdown countdown = countdown(org);
-        if (!(finding instanceof IdleEvidence.IdleSince(Instant since))) {
-            if (finding instanceof IdleEvidence.Exempt) {
-                cancel(scope, countdown, now.plus(MIN_IDLE));
+    /** Returns the warning that is due. */
+    private Optional<Warning> advance(Scope scope, IdleEvidence.Finding metered, Duration idleFor, Instant now) {
+        pool.lock(scope.orgId());
+        return switch (evidence.withOwnRecords(scope.orgId(), metered)) {
+            case IdleEvidence.IdleSince(Instant since) -> step(scope, Cause.IDLE, since, idleFor, now);
+            case IdleEvidence.UnpaidSince(Instant since) -> step(scope, Cause.UNPAID, since, Duration.ZERO, now);
+            case IdleEvidence.Unknown _ -> Optional.empty();
+            case IdleEvidence.Exempt _ -> {
+                cancel(scope, countdown(scope.orgId()), now.plus(MIN_IDLE));
+                yield Optional.empty();
             }
-            return Optional.empty();
-        }
+        };
+    }
+
+    private Optional<Warning> step(Scope scope, Cause cause, Instant since, Duration grace, Instant now) {
+        String org = scope.orgId();
+        Countdown countdown = countdown(org);
         boolean outdated = countdown.idleSince() != null
                 && (since.isAfter(countdown.idleSince())
                         || (countdown.warnings() > 0
                                 && now.isAfter(countdown.nextStepAt().plus(MAX_DELAY))));
-        if (outdated || since.plus(idleFor).isAfter(now)) {
+        if (outdated || since.plus(grace).isAfter(now)) {
             cancel(scope, countdown, outdated ? now.plus(CHECK_EVERY) : now.plus(MIN_IDLE));
         } else if (countdown.warnings() > 0 && now.isBefore(countdown.nextStepAt())) {
             store(org, countdown, now.plus(CHECK_EVERY));
         } else if (countdown.warnings() < NOTICE.size()) {
-            return Optional.of(new Countdown(countdown.warnings(), since, countdown.nextStepAt(), countdown.reached()));
+            return Optional.of(new Warning(
+                    new Countdown(countdown.warnings(), since, countdown.nextStepAt(), countdown.reached()), cause));
         } else {
-            audit.success(
-                    scope, "organization.expired", "/v1/orgs/" + org, Map.of("idle_since", ApiJson.format(since)));
+            String detail = cause == Cause.IDLE ? "idle_since" : "unpaid_since";
+            audit.success(scope, "organization.expired", "/v1/orgs/" + org, Map.of(detail, ApiJson.format(since)));
             deletion.delete(scope);
             store(org, Countdown.NONE, now.plus(MIN_IDLE));
         }
@@ -181,7 +211,8 @@ public class IdleExpiry {
         store(scope.orgId(), Countdown.NONE, checkAt);
     }
 
-    private void warn(String org, Countdown countdown, Instant now) {
+    private void warn(String org, Warning warning, Instant now) {
+        Countdown countdown = warning.countdown();
         int number = countdown.warnings();
         Instant expiresAt = now.plus(NOTICE.get(number));
         List<Owner> owners = tenancy.runAs(
@@ -192,7 +223,8 @@ public class IdleExpiry {
                         row -> new Owner(row.getString(1), row.getString(2)),
                         org));
         List<String> reached = owners.stream()
-                .filter(owner -> countdown.reached().contains(owner.id()) || mailed(org, owner, expiresAt))
+                .filter(owner ->
+                        countdown.reached().contains(owner.id()) || mailed(org, owner, warning.cause(), expiresAt))
                 .map(Owner::id)
                 .toList();
         tenancy.runAs(org, Actors.SYSTEM, scope -> {
@@ -212,13 +244,12 @@ public class IdleExpiry {
     }
 
     /** The queue of mails does not tell whether one was accepted, so this one is sent directly. */
-    private boolean mailed(String org, Owner owner, Instant expiresAt) {
-        String subject = "Your unused Penstock organisation will be deleted";
-        String text =
-                "Nobody has used your Free organisation for a long time. It will be deleted with all its streams, buckets"
-                        + " and snapshots on or after " + LocalDate.ofInstant(expiresAt, ZoneOffset.UTC)
-                        + " (UTC), and this cannot be undone."
-                        + " To keep it, sign in or connect a client before then.";
+    private boolean mailed(String org, Owner owner, Cause cause, Instant expiresAt) {
+        String subject = "Your " + cause.word + " Penstock organisation will be deleted";
+        String text = cause.fact + " It will be deleted with all its streams, buckets"
+                + " and snapshots on or after " + LocalDate.ofInstant(expiresAt, ZoneOffset.UTC)
+                + " (UTC), and this cannot be undone."
+                + " To keep it, " + cause.remedy + " before then.";
         String name = tenancy.runAs(org, _ -> sql.one("select name from organization where id = ?1", Sql.TEXT, org));
         String head = "Organisation: " + name.replaceAll("\\R", " ");
         String link = mails.link("/orgs/" + org);
