@@ -146,7 +146,7 @@ class GeneratedSchemasTest {
         for (String name :
                 List.of("pydantic-orders", "zod-formats", "typebox-tree", "typebox-module", "typebox-closed")) {
             assertThat(SchemaParser.warnings(
-                            SchemaType.JSON, read(name).get("schema").toString()))
+                            SchemaType.JSON, read(name).get("schema").toString(), List.of()))
                     .isEmpty();
         }
     }

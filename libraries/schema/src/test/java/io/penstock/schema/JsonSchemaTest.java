@@ -196,6 +196,41 @@ class JsonSchemaTest {
         assertThat(warnings(schema)).singleElement().asString().contains("valid only as draft 7");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"{'type':'array','prefixItems':5}", "{'type':'array','prefixItems':[{'$ref':'#/none'}]}"})
+    void aReferenceThatIsValidOnlyAsDraft7LeavesTheOtherDocumentsTheirDrafts(String old) {
+        Map<Integer, Definition> known =
+                Map.of(1, imported(old, Map.of()), 2, imported("{'prefixItems':[{'type':'number'}]}", Map.of()));
+        String schema = "{'$id':'https://shop.invalid/order','dependentRequired':{'a':['b']},"
+                + "'properties':{'old':{'$ref':'old'},'pair':{'$ref':'pair'}}}";
+        Definition stored =
+                imported(schema, known, new Reference("https://shop.invalid/old", 1), new Reference("pair", 2));
+        CompiledBundle bundle = bound(stored, known, Binding.Framing.PLAIN, null);
+
+        assertThat(check(bundle, "{'a':1}")).startsWith("schema violation");
+        assertThat(check(bundle, "{'pair':['north']}")).startsWith("schema violation");
+        assertThat(check(bundle, "{'old':1}")).startsWith("schema violation");
+        assertThat(check(bundle, "{'a':1,'b':2,'old':['any'],'pair':[1]}")).isEqualTo("valid");
+        assertThat(warnings(schema, "https://shop.invalid/old", "pair")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "[{'$ref':'#/none'}]", "[{'$ref':'unknown'}]"})
+    void aSchemaWithReferencesThatIsValidOnlyAsDraft7WarnsToo(String prefixItems) {
+        Map<Integer, Definition> known = Map.of(1, imported("{'dependentRequired':{'a':['b']}}", Map.of()));
+        String schema = "{'items':{'$ref':'item'},'prefixItems':" + prefixItems + "}";
+        Definition stored = imported(schema, known, new Reference("item", 1));
+
+        assertThat(check(bound(stored, known, Binding.Framing.PLAIN, null), "[{'a':1}]"))
+                .startsWith("schema violation");
+        assertThat(warnings(schema, "item")).singleElement().asString().contains("valid only as draft 7");
+    }
+
+    private static Definition imported(String schema, Map<Integer, Definition> known, Reference... references) {
+        return SchemaParser.parseImported(SchemaType.JSON, Samples.quoted(schema), List.of(references), known)
+                .definition();
+    }
+
     @Test
     void draft7MayRepeatTheTypeOfAReferenceBesideIt() {
         String schema = "{'$schema':'http://json-schema.org/draft-07/schema#','definitions':{'n':{'type':'string'}},"
@@ -223,8 +258,8 @@ class JsonSchemaTest {
                 .isEmpty();
     }
 
-    private static List<String> warnings(String schema) {
-        return SchemaParser.warnings(SchemaType.JSON, Samples.quoted(schema));
+    private static List<String> warnings(String schema, String... references) {
+        return SchemaParser.warnings(SchemaType.JSON, Samples.quoted(schema), List.of(references));
     }
 
     @Test

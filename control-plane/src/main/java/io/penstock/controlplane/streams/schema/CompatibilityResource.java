@@ -13,6 +13,7 @@ import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryCompatibil
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistrySchemaInput;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.schema.Reference;
 import io.penstock.schema.registry.SchemaParser;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
@@ -98,7 +99,12 @@ public class CompatibilityResource {
             return new RegistryCompatibility(
                     reasons.isEmpty(),
                     reasons,
-                    SchemaParser.warnings(text.definition().type(), text.shown()));
+                    SchemaParser.warnings(
+                            text.definition().type(),
+                            text.shown(),
+                            text.definition().references().stream()
+                                    .map(Reference::name)
+                                    .toList()));
         });
     }
 }

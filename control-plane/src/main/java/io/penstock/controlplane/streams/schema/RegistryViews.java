@@ -1,6 +1,7 @@
 package io.penstock.controlplane.streams.schema;
 
 import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryReference;
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistrySchema;
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryVersion;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
@@ -63,7 +64,9 @@ class RegistryViews {
 
     RegistryVersion version(String account, Row row, String format) {
         RegistrySchema schema = schema(account, row.id(), format);
-        return view(row, schema, SchemaParser.warnings(schema.schemaType(), schema.schema()));
+        List<String> references =
+                schema.references().stream().map(RegistryReference::name).toList();
+        return view(row, schema, SchemaParser.warnings(schema.schemaType(), schema.schema(), references));
     }
 
     /** Takes a turn, because the list may load several MiB. */

@@ -73,9 +73,10 @@ public final class IgnoredKeywords {
     }
 
     /** Names those without effect in the draft that {@link JsonCompiler} uses. */
-    public static List<String> warnings(JsonSource source) {
+    public static List<String> warnings(JsonSource source, Set<String> references) {
         JsonSource read = withNeededDraft(source)
-                .filter(later -> JsonCompiler.prefers(later, source))
+                .filter(later -> JsonCompiler.compilesAlone(later, references)
+                        || !JsonCompiler.compilesAlone(source, references))
                 .orElse(source);
         return List.copyOf(new IgnoredKeywords(read).warnings.values());
     }

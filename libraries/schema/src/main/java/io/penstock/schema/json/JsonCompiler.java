@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -72,42 +73,53 @@ public final class JsonCompiler {
     private final List<UnionKeyword> unions = new ArrayList<>();
     private boolean collectsAnnotations;
 
-    /** Whether a document without {@code $schema} gets the draft that its keywords need, and whether one has. */
-    private final boolean infers;
+    /** Whether a document without {@code $schema} gets the draft that its keywords need. It is given in that draft. */
+    private final Predicate<JsonSource> infers;
+
+    /** The names of references that are not followed. */
+    private final Set<String> leftOut;
 
     private boolean inferred;
 
-    private JsonCompiler(JsonSource source, Map<String, Definition> imports, Budget budget, boolean infers) {
+    private JsonCompiler(
+            JsonSource source,
+            Map<String, Definition> imports,
+            Set<String> leftOut,
+            Budget budget,
+            Predicate<JsonSource> infers) {
         this.infers = infers;
         this.source = source;
         this.imports = imports;
+        this.leftOut = leftOut;
         this.budget = budget;
     }
 
-    /** An imported or older schema may be valid only as draft 7. It is then read so, because its streams must go on. */
+    /**
+     * An imported or older document may be valid only as draft 7. It is then read so, because its streams must go on. The
+     * documents that it refers to, and those that refer to it, keep their own drafts.
+     */
     public static JsonType compile(JsonSource source, Map<String, Definition> imports, Budget budget) {
-        JsonCompiler compiler = new JsonCompiler(source, imports, budget.rest(), true);
-        try {
-            JsonType type = compiler.run();
-            budget.spend(compiler.budget.used());
-            return type;
-        } catch (SchemaException | Budget.Exhausted e) {
-            if (!compiler.inferred) {
-                throw e;
+        List<Predicate<JsonSource>> readings = List.of(_ -> true, later -> compilesAlone(later, imports.keySet()));
+        for (Predicate<JsonSource> infers : readings) {
+            JsonCompiler compiler = new JsonCompiler(source, imports, Set.of(), budget.rest(), infers);
+            try {
+                JsonType type = compiler.run();
+                budget.spend(compiler.budget.used());
+                return type;
+            } catch (SchemaException | Budget.Exhausted e) {
+                if (!compiler.inferred) {
+                    throw e;
+                }
             }
-            return new JsonCompiler(source, imports, budget, false).run();
         }
+        return new JsonCompiler(source, imports, Set.of(), budget, _ -> false).run();
     }
 
-    /** Whether {@link #compile} takes the later reading, as far as that shows without the schema's references. */
-    static boolean prefers(JsonSource later, JsonSource plain) {
-        return compilesAlone(later) || !compilesAlone(plain);
-    }
-
-    private static boolean compilesAlone(JsonSource source) {
+    /** Whether a document is valid in the draft that it names, whatever its references hold. */
+    static boolean compilesAlone(JsonSource source, Set<String> references) {
         try {
             MetaSchemas.check(source, new Budget(Budget.MAX_COMPILE_STEPS));
-            new JsonCompiler(source, Map.of(), new Budget(Budget.MAX_COMPILE_STEPS), false).run();
+            new JsonCompiler(source, Map.of(), references, new Budget(Budget.MAX_COMPILE_STEPS), _ -> false).run();
             return true;
         } catch (SchemaException | Budget.Exhausted _) {
             return false;
@@ -115,7 +127,8 @@ public final class JsonCompiler {
     }
 
     private JsonNode inItsDraft(JsonSource document) {
-        JsonSource later = infers ? IgnoredKeywords.withNeededDraft(document).orElse(null) : null;
+        JsonSource later =
+                IgnoredKeywords.withNeededDraft(document).filter(infers).orElse(null);
         if (later == null) {
             return document.root();
         }
@@ -144,6 +157,10 @@ public final class JsonCompiler {
             Schema root = registry.getSchema(SchemaLocation.of(BASE), inItsDraft(source));
             while (!unresolved.isEmpty()) {
                 RefValidator ref = unresolved.element();
+                if (isLeftOut(ref)) {
+                    unresolved.remove();
+                    continue;
+                }
                 Schema target = ref.getSchemaRef().getSchema();
                 if (target == null
                         || !(target.getSchemaNode().isObject()
@@ -165,6 +182,24 @@ public final class JsonCompiler {
             JsonNode ref = unresolved.isEmpty() ? null : unresolved.element().getSchemaNode();
             throw ref == null ? explain(e, source.root(), "schema") : explain(e, ref, "$ref " + ref);
         }
+    }
+
+    private boolean isLeftOut(RefValidator ref) {
+        String written = documentOf(ref.getSchemaNode().asText());
+        if (leftOut.isEmpty() || written.isEmpty()) {
+            return false;
+        }
+        String address = SchemaLocation.resolve(ref.getParentSchema().getSchemaLocation(), written);
+        return namesOf(documentOf(address), written).anyMatch(leftOut::contains);
+    }
+
+    private static String documentOf(String address) {
+        return address.split("#", -1)[0];
+    }
+
+    /** A reference's name may be the {@code $ref} as written or the address that it resolves to. */
+    private static Stream<String> namesOf(String address, String written) {
+        return Stream.of(address, address.replace(BASE, ""), written);
     }
 
     /** Has its own budget, because a stored schema must still compile. Annotations need every branch's path. */
@@ -291,11 +326,10 @@ public final class JsonCompiler {
             super(List.of(), List.of());
         }
 
-        /** A reference's name may be the {@code $ref} as written or the address that it resolves to. */
         @Override
         public InputStreamSource getSchemaResource(AbsoluteIri address) {
-            String written = unresolved.element().getSchemaNode().asText().split("#", -1)[0];
-            String found = Stream.of(address.toString(), address.toString().replace(BASE, ""), written)
+            String written = documentOf(unresolved.element().getSchemaNode().asText());
+            String found = namesOf(address.toString(), written)
                     .map(imports::get)
                     .filter(Objects::nonNull)
                     .findFirst()

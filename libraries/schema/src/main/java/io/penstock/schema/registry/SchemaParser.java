@@ -26,6 +26,7 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -68,10 +69,11 @@ public final class SchemaParser {
         return read(type, text, references, known, Rules.IMPORTED);
     }
 
-    /** Says what a parsed schema's text seems to demand but does not. */
-    public static List<String> warnings(SchemaType type, String text) {
+    /** Says what a parsed schema's text seems to demand but does not. {@code references} are the names of its own. */
+    public static List<String> warnings(SchemaType type, String text, List<String> references) {
         return type == SchemaType.JSON
-                ? IgnoredKeywords.warnings(JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)))
+                ? IgnoredKeywords.warnings(
+                        JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)), Set.copyOf(references))
                 : List.of();
     }
 
