@@ -262,6 +262,16 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
+    public boolean hasReceiver(String subject) {
+        return account.graph().hasReceiver(subject);
+    }
+
+    @Override
+    public InternalSubscription watchReceivers(String subject, InterestWatcher watcher) {
+        return account.graph().watchReceivers(subject, watcher);
+    }
+
+    @Override
     public boolean answersProbes(String subject) {
         return hasSubscription(subject);
     }

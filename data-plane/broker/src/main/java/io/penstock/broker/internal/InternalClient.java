@@ -149,6 +149,19 @@ public interface InternalClient {
         return hasInterest(subject);
     }
 
+    /**
+     * Whether a push consumer may deliver to this subject. A subscription to everything or to all inboxes only watches, and does
+     * not count. Narrower wildcards do, because a route does not tell a stream from a client.
+     */
+    default boolean hasReceiver(String subject) {
+        return hasInterest(subject);
+    }
+
+    /** As {@link #watchInterest}, for {@link #hasReceiver}. */
+    default InternalSubscription watchReceivers(String subject, InterestWatcher watcher) {
+        return watchInterest(subject, watcher);
+    }
+
     /** Whether a push consumer's {@link WorkerLink#PROBE} on this subject gets an answer. */
     default boolean answersProbes(String subject) {
         return false;

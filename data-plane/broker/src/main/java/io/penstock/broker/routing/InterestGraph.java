@@ -23,6 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The subscriptions of one account, and the delivery plans that each lane has derived from them. Any thread. */
 public final class InterestGraph {
@@ -40,7 +41,7 @@ public final class InterestGraph {
     private final String account;
     private final AccountMemory memory;
     private final AccountLane[] lanes;
-    private final InterestWatches watches = new InterestWatches(this::hasInterest);
+    private final InterestWatches watches = new InterestWatches();
     private final AbandonedPulls abandonedPulls;
     private final AtomicInteger tails = new AtomicInteger();
     private final List<InterestListener> listeners = new CopyOnWriteArrayList<>();
@@ -359,6 +360,18 @@ public final class InterestGraph {
         return match.plain().length > 0 || Arrays.stream(match.queues()).anyMatch(group -> !isTail(group[0]));
     }
 
+    /** See {@link InternalClient#hasReceiver}. */
+    public boolean hasReceiver(String subject) {
+        SubjectTree.Match<SubscriptionEntry> match = tree.match(subject);
+        return Stream.concat(Stream.<SubscriptionEntry[]>of(match.plain()), Arrays.stream(match.queues()))
+                .flatMap(Arrays::stream)
+                .anyMatch(sub -> !isTail(sub) && !sub.isCatchAll() && !coversAllInboxes(sub.pattern()));
+    }
+
+    private static boolean coversAllInboxes(String pattern) {
+        return pattern.startsWith("_INBOX.>") || pattern.startsWith("_INBOX.*");
+    }
+
     private static boolean isTail(SubscriptionEntry sub) {
         return sub.queue() != null && sub.queue().startsWith(Management.TAIL_QUEUE_PREFIX);
     }
@@ -449,7 +462,11 @@ public final class InterestGraph {
     }
 
     public InternalClient.InternalSubscription watch(String subject, InternalClient.InterestWatcher watcher) {
-        return watches.watch(subject, watcher);
+        return watches.watch(subject, this::hasInterest, watcher);
+    }
+
+    public InternalClient.InternalSubscription watchReceivers(String subject, InternalClient.InterestWatcher watcher) {
+        return watches.watch(subject, this::hasReceiver, watcher);
     }
 
     /** The figures of these graphs together. */

@@ -10,23 +10,22 @@ import java.util.function.Predicate;
 
 /** Those who wait for interest in literal subjects of one account to come or go. */
 public final class InterestWatches {
-    private final Predicate<String> hasInterest;
     private final Map<String, List<Watch>> bySubject = new ConcurrentHashMap<>();
 
-    InterestWatches(Predicate<String> hasInterest) {
-        this.hasInterest = hasInterest;
-    }
+    InterestWatches() {}
 
     /** One watcher; what it was told last is guarded by its own monitor, so that its calls come in order. */
     private final class Watch implements InternalClient.InternalSubscription {
         private final String subject;
+        private final Predicate<String> hasInterest;
         private final InternalClient.InterestWatcher watcher;
         private boolean told;
         private boolean present;
         private boolean closed;
 
-        private Watch(String subject, InternalClient.InterestWatcher watcher) {
+        private Watch(String subject, Predicate<String> hasInterest, InternalClient.InterestWatcher watcher) {
             this.subject = subject;
+            this.hasInterest = hasInterest;
             this.watcher = watcher;
         }
 
@@ -54,8 +53,9 @@ public final class InterestWatches {
         return left.isEmpty() ? null : List.copyOf(left);
     }
 
-    public InternalClient.InternalSubscription watch(String subject, InternalClient.InterestWatcher watcher) {
-        Watch watch = new Watch(subject, watcher);
+    InternalClient.InternalSubscription watch(
+            String subject, Predicate<String> hasInterest, InternalClient.InterestWatcher watcher) {
+        Watch watch = new Watch(subject, hasInterest, watcher);
         bySubject.merge(subject, List.of(watch), (old, added) -> {
             List<Watch> all = new ArrayList<>(old);
             all.addAll(added);

@@ -104,6 +104,11 @@ public final class AccountContext {
         return client != null && client.hasInterest(subject);
     }
 
+    /** See {@link InternalClient#hasReceiver}. */
+    public boolean hasReceiver(String subject) {
+        return client != null && client.hasReceiver(subject);
+    }
+
     public Advisories advisories() {
         return new Advisories(loop, client);
     }

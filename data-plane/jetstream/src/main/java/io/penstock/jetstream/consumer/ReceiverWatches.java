@@ -59,7 +59,7 @@ final class ReceiverWatches {
         String subject = consumer.config().deliverSubject();
         if (!subject.isEmpty()) {
             Watch watch = new Watch(consumer.name());
-            watch.subscription = context.account().client().watchInterest(Subjects.fromUtf8(subject), watch);
+            watch.subscription = context.account().client().watchReceivers(Subjects.fromUtf8(subject), watch);
             watches.add(watch);
         }
     }

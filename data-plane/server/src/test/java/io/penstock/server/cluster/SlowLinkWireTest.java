@@ -154,6 +154,38 @@ class SlowLinkWireTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0,a,>,shared", "1,a,*.*,shared", "1,a,_INBOX.>,_INBOX", "0,b,>,shared"})
+    void aWatcherTakesNoMessagesWhileTheWorkerIsAway(int nodesAway, String user, String pattern, String prefix)
+            throws Exception {
+        String name = "away" + nodesAway + user + prefix;
+        String subject = prefix + "." + name;
+        try (TestingClient observer = nodes.connect(leader, "a");
+                TestingClient watcher = nodes.connect((leader + nodesAway) % 3, user)) {
+            observer.stream(name, "'num_replicas':3");
+            Subscription watched = watcher.nats().subscribe(pattern);
+            TestingClient.eventually().until(() -> {
+                observer.nats().publish(subject, null);
+                return watched.getPendingMessageCount() > 0;
+            });
+            observer.require(
+                    "CONSUMER.CREATE." + name + ".d",
+                    "{'stream_name':'%s','config':{'durable_name':'d','ack_policy':'none','deliver_subject':'%s'}}"
+                            .formatted(name, subject));
+
+            for (int sequence = 1; sequence <= 2; sequence++) {
+                TestingClient.eventually()
+                        .until(() -> !observer.require("CONSUMER.INFO." + name + ".d", "")
+                                .has("push_bound"));
+                observer.nats().jetStream().publish(name, null);
+                Subscription worker = observer.nats().subscribe(subject);
+                assertThat(worker.nextMessage(TestingClient.PATIENCE).metaData().streamSequence())
+                        .isEqualTo(sequence);
+                worker.unsubscribe();
+            }
+        }
+    }
+
     @Test
     void anImporterThatMayNotAcknowledgeHoldsNobodyUp() throws Exception {
         try (TestingClient observer = nodes.connect(leader, "a");

@@ -94,14 +94,14 @@ final class PushDelivery implements LinkPace.Receiver {
         recipient = DeliverRights.recipient(config);
         lastSent = context.loop().steady();
         String watched = subject;
-        active = account.hasInterest(watched);
+        active = account.hasReceiver(watched);
         watch = account.client()
-                .watchInterest(watched, present -> context.loop().execute(() -> interest(watched, present)));
+                .watchReceivers(watched, present -> context.loop().execute(() -> interest(watched, present)));
         if (config.idleHeartbeat() > 0) {
             scheduleHeartbeat(config.idleHeartbeat());
         }
         // The watch tells later; whoever asks for the consumer now is told the truth already.
-        if (account.hasInterest(subject)) {
+        if (account.hasReceiver(subject)) {
             interest(watched, true);
         }
     }
