@@ -14,6 +14,9 @@ public final class PresetMarks {
     /** With this publish entry, leading wildcards cover no subject of JetStream, its buckets or the system. */
     public static final String NO_SERVICES = "$JS.$NAMED";
 
+    /** With this publish entry, a list of names has only the streams whose info the user may ask for. */
+    public static final String OWN_STREAMS = "$JS.API.STREAM.NAMES.$OWN";
+
     /** Begins the publish entries of {@link #ownConsumers}. The stream's name and {@link #OWN_TOKEN} follow. */
     public static final String CREATE_PREFIX = "$JS.API.CONSUMER.CREATE.";
 

@@ -42,6 +42,9 @@ public record ScopeTemplate(
     /** What a client may ask the system account through its own account: about itself. */
     static final String OWN_INFO = "$SYS.REQ.USER.INFO";
 
+    private static final String STREAM_NAMES = "$JS.API.STREAM.NAMES";
+    private static final String STREAM_LIST = "$JS.API.STREAM.LIST";
+
     private static final Set<String> EVERYTHING = Set.of(">", "*.>");
 
     public static final ResponsePermission ONE_RESPONSE = new ResponsePermission(1, "2m");
@@ -114,6 +117,9 @@ public record ScopeTemplate(
         own.presets().stream()
                 .filter(preset -> preset.kind() == Preset.Kind.CONSUME && !own.listsSubjects(preset.stream(), userIds))
                 .forEach(preset -> publishing.add(PresetMarks.ownSubjects(preset.stream())));
+        if (publishing.contains(STREAM_NAMES) && !own.asksFor(STREAM_NAMES) && !own.asksFor(STREAM_LIST)) {
+            publishing.add(PresetMarks.OWN_STREAMS);
+        }
         publishing.add(OWN_INFO);
         if (publishing.stream().anyMatch(ScopeTemplate::startsWithWildcard)
                 && own.publish().allow().stream().noneMatch(EVERYTHING::contains)) {
@@ -150,9 +156,14 @@ public record ScopeTemplate(
     /** Whether a preset reads the whole stream, or the tenant wrote that users may ask for its info. */
     private boolean listsSubjects(String stream, List<String> userIds) {
         return presets.stream().anyMatch(preset -> PresetSubjects.readsWhole(preset, userIds, stream))
-                || publish.allow().stream()
-                        .filter(entry -> entry.startsWith("$") || EVERYTHING.contains(entry))
-                        .anyMatch(entry -> Subjects.isSubset("$JS.API.STREAM.INFO." + stream, entry));
+                || asksFor("$JS.API.STREAM.INFO." + stream);
+    }
+
+    /** Whether the tenant wrote that users may send this request. */
+    private boolean asksFor(String request) {
+        return publish.allow().stream()
+                .filter(entry -> entry.startsWith("$") || EVERYTHING.contains(entry))
+                .anyMatch(entry -> Subjects.isSubset(request, entry));
     }
 
     /** Whether a private inbox is all that the users have of their own, and no subscription could bound their consumers. */

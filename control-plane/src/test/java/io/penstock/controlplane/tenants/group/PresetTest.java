@@ -88,6 +88,20 @@ class PresetTest {
     }
 
     @Test
+    void usersListOnlyTheirOwnStreamsUnlessTheTenantAllowsMore() {
+        Preset bucket = new Preset(Kind.READ_KV, null, null, null, "user-{{tag(id)}}");
+        String mark = "$JS.API.STREAM.NAMES.$OWN";
+        assertThat(template(bucket).compiled().publish().allow()).contains(mark);
+        assertThat(template(LISTEN).compiled().publish().allow()).doesNotContain(mark);
+        for (String entry : List.of("$JS.API.STREAM.NAMES", "$JS.API.STREAM.LIST", ">")) {
+            SubjectPermission written = new SubjectPermission(List.of(entry), null);
+            ScopeTemplate wider =
+                    new ScopeTemplate(written, null, null, null, null, null, null, null, null, List.of(bucket));
+            assertThat(wider.compiled().publish().allow()).doesNotContain(mark);
+        }
+    }
+
+    @Test
     void onlyWhoReadsTheWholeStreamListsAllItsSubjects() {
         Preset any = new Preset(Kind.CONSUME, null, "KV_b", null, null);
         Preset named = new Preset(Kind.CONSUME, null, "KV_b", "c", null);

@@ -28,6 +28,7 @@ final class OriginHeader {
             ".API.CONSUMER.INFO.",
             ".API.CONSUMER.REDRIVE.",
             ".API.STREAM.INFO.",
+            ".API.STREAM.NAMES",
             ".API.STREAM.RESTORE.",
             ".API.STREAM.SNAPSHOT.");
 

@@ -7,6 +7,7 @@ import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.api.request.Views;
+import io.penstock.jetstream.api.request.VisibleStreams;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Answers account info and the lists of streams for all regions of an account. Owned by the control loop. */
 final class MergedAnswers {
@@ -169,8 +171,13 @@ final class MergedAnswers {
         boolean lookup = request.subject() != null
                 && !request.subject().isEmpty()
                 && !pending.call().trusted();
-        all.forEach(entry -> away.merge(
-                lookup ? entry.firstName() : entry.name(), missing.contains(entry.region()), Boolean::logicalAnd));
+        Predicate<String> visible = VisibleStreams.to(pending.call());
+        all.stream()
+                .filter(entry -> visible.test(entry.name()) || visible.test(entry.firstName()))
+                .forEach(entry -> away.merge(
+                        lookup ? entry.firstName() : entry.name(),
+                        missing.contains(entry.region()),
+                        Boolean::logicalAnd));
         ObjectNode fields = JetStreamJson.object();
         List<String> page = page(List.copyOf(away.keySet()), request.offset(), Views.NAMES_PAGE, fields);
         page.forEach(fields.putArray("streams")::add);

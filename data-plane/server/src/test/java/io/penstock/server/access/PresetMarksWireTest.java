@@ -64,10 +64,13 @@ class PresetMarksWireTest {
     private void addEndUser(String name, String subjects, String id) throws Exception {
         List<String> publishes = new ArrayList<>(List.of(
                 "$JS.ACK.EVENTS.*.*.*.*.*.*",
+                "$JS.region-east.API.STREAM.NAMES",
+                PresetMarks.OWN_STREAMS,
                 PresetMarks.ownSubjects("EVENTS"),
                 PresetMarks.ownConsumers("EVENTS"),
                 PresetMarks.ownConsumers("EVENTS") + id));
         for (String request : List.of(
+                "STREAM.NAMES",
                 "STREAM.INFO.EVENTS",
                 "CONSUMER.INFO.KV_b.*",
                 "CONSUMER.INFO.EVENTS.*",
@@ -112,6 +115,24 @@ class PresetMarksWireTest {
                         .path("success")
                         .asBoolean())
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"e0", "e1", "w", "edge-alice"})
+    void anEndUserLearnsOnlyTheNamesOfItsStreams(String node) throws Exception {
+        TestingClient alice = user(node, "alice");
+        for (String body : List.of("", "{'subject':'>'}", "{'subject':'users.alice.x'}")) {
+            JsonNode answer = alice.request(API + "STREAM.NAMES", null, body, PATIENCE);
+            assertThat(answer.path("streams")).extracting(JsonNode::asText).containsExactly("EVENTS");
+            assertThat(answer.path("total").asInt()).isEqualTo(1);
+        }
+        assertThat(user("e1", "alice")
+                        .request("$JS.region-east.API.STREAM.NAMES", null, "", PATIENCE)
+                        .path("streams"))
+                .extracting(JsonNode::asText)
+                .containsExactly("EVENTS");
+        assertThat(backend.require("STREAM.NAMES", "").path("streams").toString())
+                .contains("KV_b");
     }
 
     @ParameterizedTest

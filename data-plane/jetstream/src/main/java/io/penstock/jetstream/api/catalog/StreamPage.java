@@ -6,6 +6,7 @@ import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Trash;
 import io.penstock.jetstream.api.request.Views;
+import io.penstock.jetstream.api.request.VisibleStreams;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.protocol.Subjects;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * One page of an account's streams, as STREAM.NAMES and STREAM.LIST ask for it.
@@ -49,9 +51,11 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
         int[] total = {0};
         long[] bytes = {0};
         int[] shown = {limit};
+        Predicate<String> visible = VisibleStreams.to(call);
         Consumer<T> visit = stream -> {
             StreamConfig one = config.apply(stream);
             if (lists(one, subject)
+                    && visible.test(one.name())
                     && !Trash.hides(call, one)
                     && total[0]++ >= request.offset()
                     && page.size() < shown[0]) {
