@@ -100,8 +100,9 @@ it.each<[Partial<BucketForm>, string]>([
   [{}, 'Keeps the newest value of each key. On one node'],
   [
     FULL,
-    'last 5 values of each key for 2 days. Also takes the keys of o. Refuses writes once it holds 1 GiB. It is held in memory',
+    'last 5 values of each key for 2 days. Also takes the keys of o. Refuses writes once it holds 1 GiB. On 3 nodes',
   ],
+  [{ storage: 'memory' }, 'It is held in memory and lost when its node restarts.'],
   [{ kind: 'object', replicas: '2' }, 'in pieces. On 2 nodes: while one is down, the bucket waits.'],
   [{ mirror: ORIGIN, replicas: '5' }, 'Follows o and takes no writes of its own. On 5 nodes: any 2 may be lost'],
 ])('says what form %# means', (typed, words) => {

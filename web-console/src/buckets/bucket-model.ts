@@ -67,7 +67,9 @@ export type BucketErrors = Partial<Record<keyof BucketForm, string>>;
 /** The amounts of the form, read from their text. */
 export function bucketReadings(form: BucketForm) {
   return {
-    history: andThen(readCount(form.history), (kept) => (kept >= 1 && kept <= 64 ? value(kept) : wrong('A whole number from 1 to 64.'))),
+    history: andThen(readCount(form.history), (kept) =>
+      kept >= 1 && kept <= 64 ? value(kept) : wrong('A whole number from 1 to 64.'),
+    ),
     ttl: aboveZero(readDuration(form.ttl, form.ttlUnit), 'A time'),
     maxValue: aboveZero(readSize(form.maxValue, form.maxValueUnit), 'A size'),
     maxBytes: aboveZero(readSize(form.maxBytes, form.maxBytesUnit), 'A size'),
@@ -80,7 +82,14 @@ export function bucketErrors(form: BucketForm): BucketErrors {
   const note = (field: keyof BucketForm, reason: string | undefined | null) => {
     if (reason) errors[field] = reason;
   };
-  note('name', form.name === '' ? 'A name is needed.' : /^[A-Za-z0-9_-]{1,251}$/.test(form.name) ? null : `${form.name} holds a character other than letters, digits, _ and -.`);
+  note(
+    'name',
+    form.name === ''
+      ? 'A name is needed.'
+      : /^[A-Za-z0-9_-]{1,251}$/.test(form.name)
+        ? null
+        : `${form.name} holds a character other than letters, digits, _ and -.`,
+  );
   note('metadata', pairsProblem(form.metadata));
   return errors;
 }
@@ -128,7 +137,11 @@ export function fromBucket(kind: BucketKind, bucket: KvBucket | ObjectBucket): B
     kind,
     name: bucket.name,
     description: bucket.description,
-    metadata: pairsText(Object.fromEntries(Object.entries(bucket.metadata as Record<string, string>).filter(([key]) => !key.startsWith('_nats.')))),
+    metadata: pairsText(
+      Object.fromEntries(
+        Object.entries(bucket.metadata as Record<string, string>).filter(([key]) => !key.startsWith('_nats.')),
+      ),
+    ),
     history: String(kv?.history ?? 1),
     ttl: ttl.text,
     ttlUnit: ttl.unit,
@@ -150,8 +163,10 @@ export function fromBucket(kind: BucketKind, bucket: KvBucket | ObjectBucket): B
 
 export function bucketCommand(form: BucketForm, minReplicas: number): string {
   const { mirror, sources = [] } = toOrigins(form);
-  if (originsBeyondFlags({ mirror, sources })) return '# The CLI has no flags for the start, the filters or the account of an origin; send the JSON with curl.';
-  if (metadataBeyondFlags(pairsFrom(form.metadata))) return '# The CLI cannot set a metadata key with a colon; send the JSON with curl.';
+  if (originsBeyondFlags({ mirror, sources }))
+    return '# The CLI has no flags for the start, the filters or the account of an origin; send the JSON with curl.';
+  if (metadataBeyondFlags(pairsFrom(form.metadata)))
+    return '# The CLI cannot set a metadata key with a colon; send the JSON with curl.';
   const read = bucketReadings(form);
   const size = valueOf(read.maxBytes);
   const ttl = valueOf(read.ttl);
@@ -183,14 +198,22 @@ export function bucketSentence(form: BucketForm): string {
   const size = valueOf(read.maxBytes);
   const history = valueOf(read.history) ?? 1;
   const parts: string[] = [];
-  if (form.kind === 'kv') parts.push(history > 1 ? `Keeps the last ${history} values of each key${ttl ? ` for ${durationWords(ttl)}` : ''}.` : `Keeps the newest value of each key${ttl ? ` for ${durationWords(ttl)}` : ''}.`);
+  if (form.kind === 'kv')
+    parts.push(
+      history > 1
+        ? `Keeps the last ${history} values of each key${ttl ? ` for ${durationWords(ttl)}` : ''}.`
+        : `Keeps the newest value of each key${ttl ? ` for ${durationWords(ttl)}` : ''}.`,
+    );
   else parts.push(`Keeps objects of any size, in pieces${ttl ? `, for ${durationWords(ttl)}` : ''}.`);
   if (form.mirror) parts.push(`Follows ${form.mirror.name || 'another bucket'} and takes no writes of its own.`);
-  else if (form.sources.length) parts.push(`Also takes the keys of ${form.sources.map((source) => source.name || 'another bucket').join(' and ')}.`);
+  else if (form.sources.length)
+    parts.push(
+      `Also takes the keys of ${form.sources.map((source) => source.name || 'another bucket').join(' and ')}.`,
+    );
   if (size) parts.push(`Refuses writes once it holds ${bytes(size)}.`);
   parts.push(
-    form.storage === 'memory'
-      ? 'It is held in memory and lost when its nodes restart.'
+    form.storage === 'memory' && form.replicas === '1'
+      ? 'It is held in memory and lost when its node restarts.'
       : replicaWords(form.replicas, 'bucket'),
   );
   return parts.join(' ');

@@ -35,15 +35,48 @@ export function Acknowledgement({ form, editing }: Props) {
         {values.ack === 'none' ? null : (
           <>
             <div className="pair">
-              <DurationField label="Ack wait" placeholder="30" help="After that it comes again." {...textProps(form, 'ackWait')} {...unitProps(form, 'ackWaitUnit')} />
-              <CountField label="Maximum deliveries" help="Times, for one message." {...textProps(form, 'maxDeliver')} />
-              <CountField label="Maximum pending acks" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
-              <DurationsField label="Backoff" optional {...textProps(form, 'backoff')} placeholder="1s 30s 5m" help="In place of the wait for the ack; the last one repeats." />
+              <DurationField
+                label="Ack wait"
+                placeholder="30"
+                help="After that it comes again."
+                {...textProps(form, 'ackWait')}
+                {...unitProps(form, 'ackWaitUnit')}
+              />
+              <CountField
+                label="Maximum deliveries"
+                help="Times, for one message."
+                {...textProps(form, 'maxDeliver')}
+              />
+              <CountField
+                label="Maximum pending acks"
+                help="Messages; then delivery pauses. Default 1,000."
+                {...textProps(form, 'maxAckPending')}
+              />
+              <DurationsField
+                label="Backoff"
+                optional
+                {...textProps(form, 'backoff')}
+                placeholder="1s 30s 5m"
+                help="In place of the wait for the ack; the last one repeats."
+              />
               {values.ack === 'explicit' ? (
-                <DurationField label="Hold messages for" optional placeholder="off" help="A connected worker keeps its message this long. If it disconnects, another gets the message at once." {...textProps(form, 'hold')} {...unitProps(form, 'holdUnit')} />
+                <DurationField
+                  label="Hold messages for"
+                  optional
+                  placeholder="off"
+                  help="A connected worker keeps its message this long. If it disconnects, another gets the message at once."
+                  {...textProps(form, 'hold')}
+                  {...unitProps(form, 'holdUnit')}
+                />
               ) : null}
               {values.ack === 'flow_control' ? null : (
-                <DurationsField label="Delays after a nak" optional {...textProps(form, 'nakDelay')} placeholder="1s 10s 1m" help="For naks without a delay of their own; the last one repeats." />
+                <DurationsField
+                  label="Delays after a nak"
+                  optional
+                  {...textProps(form, 'nakDelay')}
+                  placeholder="1s 10s 1m"
+                  help="For naks without a delay of their own; the last one repeats."
+                />
               )}
             </div>
             {values.ack === 'flow_control' ? null : <DeadLetterFields form={form} />}
@@ -84,12 +117,25 @@ function Priority({ form }: Pick<Props, 'form'>) {
       {values.priority === 'none' ? null : (
         <Field label="Priority group" error={form.errors.groups} help="Every pull has to name it.">
           {(id, described) => (
-            <SubjectInput id={id} describedBy={described} subjects={values.groups} wrong={Boolean(form.errors.groups)} plain placeholder="" onChange={(groups) => form.setFieldValue('groups', groups)} />
+            <SubjectInput
+              id={id}
+              describedBy={described}
+              subjects={values.groups}
+              wrong={Boolean(form.errors.groups)}
+              plain
+              placeholder=""
+              onChange={(groups) => form.setFieldValue('groups', groups)}
+            />
           )}
         </Field>
       )}
       {values.priority === 'pinned_client' ? (
-        <DurationField label="Priority timeout" placeholder="120" {...textProps(form, 'priorityTimeout')} {...unitProps(form, 'priorityTimeoutUnit')} />
+        <DurationField
+          label="Priority timeout"
+          placeholder="120"
+          {...textProps(form, 'priorityTimeout')}
+          {...unitProps(form, 'priorityTimeoutUnit')}
+        />
       ) : null}
     </>
   );
@@ -100,7 +146,10 @@ function KeyToken({ form, example }: Pick<Props, 'form'> & { example: string | u
   const token = valueOf(consumerReadings(form.values).keyToken);
   const tokens = example?.split('.') ?? [];
   const key = token ? tokens[token - 1] : undefined;
-  const same = key && key !== '*' && key !== '>' ? ` In ${example} that is always ${key}, so all those messages share one key.` : '';
+  const same =
+    key && key !== '*' && key !== '>'
+      ? ` In ${example} that is always ${key}, so all those messages share one key.`
+      : '';
   const beyond = token && example && !key && tokens.at(-1) !== '>' ? ` ${example} has no token ${token}.` : '';
   return (
     <CountField
@@ -141,13 +190,21 @@ export function PullOrPush({ form, editing, example }: Props & { example: string
           <More title="Pull limits" open={pullSet}>
             <div className="pair">
               {editing ? (
-                <Locked label="Maximum waiting pulls" value={values.maxWaiting || '512'} why="Fixed when the consumer is made." />
+                <Locked
+                  label="Maximum waiting pulls"
+                  value={values.maxWaiting || '512'}
+                  why="Fixed when the consumer is made."
+                />
               ) : (
                 <CountField label="Maximum waiting pulls" placeholder="512" {...textProps(form, 'maxWaiting')} />
               )}
               <CountField label="Maximum batch" {...textProps(form, 'maxBatch')} />
               <SizeField label="Maximum bytes per pull" unit="B" {...textProps(form, 'maxBytes')} />
-              <DurationField label="Maximum pull wait" {...textProps(form, 'maxExpires')} {...unitProps(form, 'maxExpiresUnit')} />
+              <DurationField
+                label="Maximum pull wait"
+                {...textProps(form, 'maxExpires')}
+                {...unitProps(form, 'maxExpiresUnit')}
+              />
             </div>
           </More>
         ) : (
@@ -156,13 +213,28 @@ export function PullOrPush({ form, editing, example }: Props & { example: string
               <TextField form={form} path="deliverSubject" label="Delivers to" mono subject placeholder="work.orders" />
               <TextField form={form} path="deliverGroup" label="Queue group" mono optional />
               {editing ? (
-                <Locked label="Heartbeat" value={heartbeat ? durationWords(heartbeat) : 'none'} why="Fixed when the consumer is made." />
+                <Locked
+                  label="Heartbeat"
+                  value={heartbeat ? durationWords(heartbeat) : 'none'}
+                  why="Fixed when the consumer is made."
+                />
               ) : (
-                <DurationField label="Heartbeat when idle" placeholder="none" {...textProps(form, 'heartbeat')} {...unitProps(form, 'heartbeatUnit')} />
+                <DurationField
+                  label="Heartbeat when idle"
+                  placeholder="none"
+                  {...textProps(form, 'heartbeat')}
+                  {...unitProps(form, 'heartbeatUnit')}
+                />
               )}
               <CountField label="Rate limit in bits per second" {...textProps(form, 'rateLimit')} />
             </div>
-            <CheckField checked={values.flowControl} onChange={(checked) => form.setFieldValue('flowControl', checked)} text="Flow control" help="The broker waits for slow clients." fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
+            <CheckField
+              checked={values.flowControl}
+              onChange={(checked) => form.setFieldValue('flowControl', checked)}
+              text="Flow control"
+              help="The broker waits for slow clients."
+              fixed={editing ? 'Fixed when the consumer is made.' : undefined}
+            />
           </>
         )}
       </div>
@@ -173,7 +245,9 @@ export function PullOrPush({ form, editing, example }: Props & { example: string
 export function Lifetime({ form, editing, streamReplicas }: Props & { streamReplicas: number }) {
   const values = form.values;
   // A consumer has at most as many replicas as its stream.
-  const replicas = [1, 2, 3, 4, 5].filter((n) => (n % 2 && n <= streamReplicas) || String(n) === editing?.replicas).map(replicasOf);
+  const replicas = [1, 2, 3, 4, 5]
+    .filter((n) => (n % 2 && n <= streamReplicas) || String(n) === editing?.replicas)
+    .map(replicasOf);
   return (
     <div className="form-group">
       <h2>Lifetime</h2>
@@ -181,7 +255,11 @@ export function Lifetime({ form, editing, streamReplicas }: Props & { streamRepl
         <DurationField
           label="Inactive threshold"
           placeholder="never"
-          help={values.inactive ? 'Ephemeral: it ends when no client used it for so long.' : 'Durable: it keeps its place while no client is connected.'}
+          help={
+            values.inactive
+              ? 'Ephemeral: it ends when no client used it for so long.'
+              : 'Durable: it keeps its place while no client is connected.'
+          }
           {...textProps(form, 'inactive')}
           {...unitProps(form, 'inactiveUnit')}
         />
@@ -191,9 +269,18 @@ export function Lifetime({ form, editing, streamReplicas }: Props & { streamRepl
             short
             value={values.replicas}
             onChange={(value) => form.setFieldValue('replicas', value)}
-            options={[{ value: '0' as const, label: 'As the stream' }, ...replicas.map((value) => ({ value, label: value }))]}
+            options={[
+              { value: '0' as const, label: 'As the stream' },
+              ...replicas.map((value) => ({ value, label: value })),
+            ]}
           />
-          <CheckField checked={values.memory} onChange={(checked) => form.setFieldValue('memory', checked)} text="Keep its state in memory only" help="Faster; its place is lost when its nodes restart." fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
+          <CheckField
+            checked={values.memory}
+            onChange={(checked) => form.setFieldValue('memory', checked)}
+            text="Keep its state in memory only"
+            help="If the stream has one replica, its place can be lost when the node restarts."
+            fixed={editing ? 'Fixed when the consumer is made.' : undefined}
+          />
         </More>
       </div>
     </div>

@@ -56,7 +56,13 @@ function extras(form: StreamForm): Partial<StreamCreate> {
     ...set('allow_msg_counter', form.allowCounter),
     ...set('allow_msg_schedules', form.allowSchedules),
     ...(form.republishDest
-      ? { republish: { ...(form.republishSrc ? { src: form.republishSrc } : {}), dest: form.republishDest, ...(form.republishHeaders ? { headers_only: true } : {}) } }
+      ? {
+          republish: {
+            ...(form.republishSrc ? { src: form.republishSrc } : {}),
+            dest: form.republishDest,
+            ...(form.republishHeaders ? { headers_only: true } : {}),
+          },
+        }
       : {}),
     ...set('sealed', form.sealed),
     ...given('consumer_limits', limits),
@@ -206,12 +212,10 @@ export function oneWay(list: readonly Change[]): Change[] {
 }
 
 function durabilitySentence({ storage, replicas, mirror }: StreamForm): string {
-  if (storage === 'memory') {
-    return replicas === '1'
-      ? 'Messages are held in memory and are lost when the node restarts.'
-      : `Messages are held in the memory of ${replicas} nodes and are lost when a majority of them stops at once.`;
-  }
-  if (mirror) return `The copy is on disk${replicas === '1' ? '' : `, with ${replicas} replicas,`} and may lag behind its origin.`;
+  if (storage === 'memory' && replicas === '1')
+    return 'Messages are held in memory and are lost when the node restarts.';
+  if (mirror)
+    return `The copy is on disk${replicas === '1' ? '' : `, with ${replicas} replicas,`} and may lag behind its origin.`;
   return `Every message is ${replicas === '1' ? 'on disk' : `with a majority of ${replicas} replicas`} before its publisher hears OK.`;
 }
 
@@ -231,17 +235,28 @@ export function streamSentence(form: StreamForm): string {
   const least = bounds.length > 1 ? ', whichever is less' : '';
   const parts: string[] = [];
   if (form.mirror) parts.push(`Follows ${form.mirror.name || 'another stream'} and takes nothing from publishers.`);
-  else if (form.sources.length) parts.push(`Copies the messages of ${form.sources.map((source) => source.name || 'another stream').join(' and ')}.`);
+  else if (form.sources.length)
+    parts.push(
+      `Copies the messages of ${form.sources.map((source) => source.name || 'another stream').join(' and ')}.`,
+    );
   if (form.retention === 'limits') {
-    parts.push(list ? `Keeps the last ${list}${least}.` : 'Keeps every message until the account is full or you purge it.');
+    parts.push(
+      list ? `Keeps the last ${list}${least}.` : 'Keeps every message until the account is full or you purge it.',
+    );
   } else if (form.retention === 'interest') {
-    parts.push(`Keeps a message until every consumer that wants it has acknowledged it${list ? `, at most ${list}${least}` : ''}.`);
+    parts.push(
+      `Keeps a message until every consumer that wants it has acknowledged it${list ? `, at most ${list}${least}` : ''}.`,
+    );
     parts.push('With no consumer, nothing is kept.');
   } else {
     parts.push(`Keeps a message until one worker acknowledges it${list ? `, at most ${list}${least}` : ''}.`);
   }
   if (size || messages) {
-    parts.push(form.discard === 'old' ? 'When full, the oldest go first.' : 'When full, new messages are refused until there is room.');
+    parts.push(
+      form.discard === 'old'
+        ? 'When full, the oldest go first.'
+        : 'When full, new messages are refused until there is room.',
+    );
   }
   parts.push(durabilitySentence(form));
   const archived = archivedWords(valueOf(read.archiveAfter), valueOf(read.localBytes));

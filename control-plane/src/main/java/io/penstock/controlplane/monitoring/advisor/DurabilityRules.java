@@ -68,9 +68,12 @@ final class DurabilityRules {
                 FindingKind.MEMORY_IN_PRODUCTION,
                 Severity.WARNING,
                 stream,
-                "Production data is only in memory",
-                "Everything in it is lost when "
-                        + (replicas > 1 ? "its " + replicas + " nodes stop together." : "its node restarts."),
+                replicas > 1
+                        ? "With one replica, this data would be only in memory"
+                        : "Production data is only in memory",
+                replicas > 1
+                        ? "It is kept in files while it has more than one replica, but counts towards the account's memory."
+                        : "Everything in it is lost when its node restarts.",
                 List.of(stored(stream), Evidence.count("Replicas", replicas)),
                 "Storage cannot be changed in place. "
                         + (canCopy
