@@ -377,12 +377,13 @@ public final class JetStream implements AutoCloseable {
                 .toList();
     }
 
-    /** Accounts that have streams here, or kept ones to restore, whether or not they may use JetStream now. Never waits. */
+    /** Accounts with streams here, kept ones to restore or audit events to send, whether or not they may use JetStream now. Never waits. */
     public List<String> storedAccounts() {
         Stream<String> kept =
                 hosts.kept().list().stream().filter(KeptRegistry::restorable).map(KeptItem::account);
         Stream<String> stored = hosts.accounts().all().stream()
-                .filter(account -> account.directory().size() > 0)
+                .filter(account ->
+                        account.directory().size() > 0 || account.audit().isWaiting())
                 .map(Account::name);
         return Stream.concat(stored, kept).distinct().toList();
     }

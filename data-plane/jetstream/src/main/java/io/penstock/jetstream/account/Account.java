@@ -36,11 +36,11 @@ public final class Account {
     private volatile Access access = Access.NONE;
     private volatile RemoteStreams remote = RemoteStreams.NONE;
 
-    Account(String name, MemoryLedger.Share memory, BatchRoom batches) {
+    Account(String name, MemoryLedger.Share memory, BatchRoom batches, AuditSpool spool) {
         this.name = name;
         this.memory = memory;
         this.batches = batches;
-        this.audit = new AuditOutbox(memory);
+        this.audit = new AuditOutbox(memory, spool);
     }
 
     public String name() {

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.account;
 
+import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.time.PauseClock;
@@ -7,6 +8,7 @@ import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 
@@ -27,6 +29,7 @@ public final class Accounts {
     private final MemoryLedger memory;
     private final BatchRoom batches;
     private final PlanRoom plans;
+    private final AuditSpool spool = new AuditSpool();
     private final AtomicLong inMemory = new AtomicLong();
     private final AtomicLong inFiles = new AtomicLong();
     private volatile Elsewhere elsewhere = (account, tier) -> Resources.Usage.NONE;
@@ -51,7 +54,18 @@ public final class Accounts {
                 absent -> new Account(
                         name,
                         memory.share(name),
-                        new BatchRoom(batches, options.batches().maxAccountBytes())));
+                        new BatchRoom(batches, options.batches().maxAccountBytes()),
+                        spool));
+    }
+
+    /** Keeps audit events in this file from now on, and takes those that it has. Before any log is applied. */
+    public void keepAuditEvents(AuditFile file, Executor writer, GroupLoop loop) {
+        spool.open(file, writer).forEach(event -> get(event.account()).audit().recovered(event));
+        for (Account account : all()) {
+            if (account.audit().isWaiting()) {
+                loop.execute(() -> account.audit().expectAccount(loop));
+            }
+        }
     }
 
     /** By name. */

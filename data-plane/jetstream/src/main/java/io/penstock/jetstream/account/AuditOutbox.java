@@ -2,45 +2,68 @@ package io.penstock.jetstream.account;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.jetstream.state.AuditEvent.Kind;
 import io.penstock.protocol.jetstream.JetStreamJson;
-import java.util.ArrayDeque;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.SequencedMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
- * Publishes one account's audit events. Those of a managed account wait here while nobody subscribes, as when
- * account-service restarts. Events that a log repeats at a start wait until the account is enabled. Any loop.
+ * Publishes one account's audit events. Those of a managed account wait here and in the {@link AuditSpool} while nobody
+ * subscribes, as when account-service restarts. One that no other node has stays for a while after it was sent, so that
+ * the next start repeats it. Events from before a start wait until the account is enabled. Any loop.
  */
 public final class AuditOutbox {
+    /** Waiting and sent ones together. The audit log takes no more in an hour. */
     static final int MAX_EVENTS_OF_A_KIND = 1_000;
+
+    /** A node that has lasted this long after it sent an event has delivered it. */
+    static final long RECENT_NANOS = 30_000_000_000L;
+
+    /** How long answers wait for the disk. */
+    static final long SAVE_NANOS = 1_000_000_000L;
+
+    /** An account that is not enabled this long after a start was deleted. */
+    static final long ENABLE_NANOS = 24 * 3_600_000_000_000L;
+
+    /** Room beyond the account's share of memory, since an account at its bound is refused a lot. */
+    private static final int RESERVE_BYTES = 16 << 10;
 
     private static final String SUBJECT = "JS.AUDIT";
     private static final String TYPE = "io.penstock.jetstream.v1.audit";
-    private static final int OVERHEAD_BYTES = 64;
+    private static final int OVERHEAD_BYTES = 256;
     private static final int EVENTS_A_TURN = 100;
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long TURN_NANOS = 10_000_000L;
 
-    @SuppressWarnings("ArrayRecordComponent")
-    private record Held(Kind kind, byte[] event) {
-        long bytes() {
-            return (long) event.length + OVERHEAD_BYTES;
-        }
-    }
-
     private final MemoryLedger.Share memory;
-    private final ArrayDeque<Held> held = new ArrayDeque<>(0);
+    private final AuditSpool spool;
+
+    /** By content, because a start can find an event both in the spool and in a log. */
+    private final SequencedMap<ByteBuffer, AuditEvent> held = new LinkedHashMap<>();
+
     private final Map<Kind, Integer> counts = new HashMap<>();
+    private long charged;
     private long dropped;
     private boolean retrying;
 
     /** Whether the account was managed when the retries began. Another account's events get one attempt. */
     private boolean managed;
 
-    AuditOutbox(MemoryLedger.Share memory) {
+    /** The spool's write with the last event that no other node has, or null. */
+    private CompletableFuture<Void> write;
+
+    /** Completes when the answers that wait for that write were released, in their order. */
+    private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
+
+    AuditOutbox(MemoryLedger.Share memory, AuditSpool spool) {
         this.memory = memory;
+        this.spool = spool;
     }
 
     /** An event with the fields that all have. */
@@ -57,22 +80,84 @@ public final class AuditOutbox {
                 && !account.client().hasSystemInterest(SUBJECT);
     }
 
-    /** On the loop of {@code account}. */
-    public synchronized void publish(AccountContext account, AuditEvent event) {
+    /** Publishes an event that no other node has. On the loop of {@code account}, before {@link #afterSaving}. */
+    public void publish(AccountContext account, AuditEvent event) {
+        publish(account, event, false);
+    }
+
+    /** @param replicated whether other nodes repeat the event if this one fails */
+    synchronized void publish(AccountContext account, AuditEvent event, boolean replicated) {
         InternalClient client = account.client();
-        if (client != null && !isWaiting() && (send(account, client, event.json()) || !account.isManaged())) {
+        boolean direct = client != null && !isWaiting();
+        boolean sent = direct && send(account, client, event.json());
+        if ((direct && !account.isManaged()) || (sent && replicated) || held.containsKey(key(event))) {
             return;
         }
-        Kind kind = event.kind();
-        Held late = new Held(kind, event.json());
-        if (counts.getOrDefault(kind, 0) < MAX_EVENTS_OF_A_KIND && memory.fits(late.bytes())) {
-            held.add(late);
-            counts.merge(kind, 1, Integer::sum);
-            memory.charge(late.bytes());
-        } else {
+        GroupLoop loop = account.loopContext().loop();
+        if (counts.getOrDefault(event.kind(), 0) < MAX_EVENTS_OF_A_KIND && hasRoom(bytes(event))) {
+            count(event, 1);
+            if (account.isManaged()) {
+                save(loop, event, replicated);
+            }
+            if (sent) {
+                releaseLater(loop, event);
+            } else {
+                held.put(key(event), event);
+            }
+        } else if (!sent) {
             dropped++;
         }
         beginRetries(account);
+    }
+
+    private void save(GroupLoop loop, AuditEvent event, boolean replicated) {
+        CompletableFuture<Void> written = spool.add(event);
+        if (!replicated && written != write && !written.isDone()) {
+            CompletableFuture<Void> bounded = written.copy();
+            var _ = loop.schedule(SAVE_NANOS, () -> bounded.complete(null));
+            write = written;
+            answers = bounded;
+        }
+    }
+
+    /** Runs {@code answer} on the loop once the account's events so far outlast this process, or the disk has failed. */
+    public void afterSaving(GroupLoop loop, int answerBytes, Runnable answer) {
+        if (!delay(loop, (long) answerBytes + OVERHEAD_BYTES, answer)) {
+            answer.run();
+        }
+    }
+
+    private synchronized boolean delay(GroupLoop loop, long bytes, Runnable answer) {
+        if (answers.isDone() || !hasRoom(bytes)) {
+            return false;
+        }
+        charge(bytes);
+        answers = answers.thenRun(() -> loop.execute(() -> {
+            charge(-bytes);
+            answer.run();
+        }));
+        return true;
+    }
+
+    /** Takes an event that the spool had at the start. */
+    public synchronized void recovered(AuditEvent event) {
+        if (held.putIfAbsent(key(event), event) == null) {
+            count(event, 1);
+        } else {
+            spool.remove(event);
+        }
+    }
+
+    /** Forgets the waiting events later, unless the account is enabled by then. Call it on the loop. */
+    public void expectAccount(GroupLoop loop) {
+        var _ = loop.schedule(ENABLE_NANOS, this::forgetUnlessRetrying);
+    }
+
+    private synchronized void forgetUnlessRetrying() {
+        if (!retrying) {
+            held.values().forEach(this::release);
+            held.clear();
+        }
     }
 
     /** Does nothing unless events wait and the account is enabled. On the loop of {@code account}. */
@@ -84,7 +169,8 @@ public final class AuditOutbox {
         }
     }
 
-    private boolean isWaiting() {
+    /** Whether events are yet to be sent. */
+    public synchronized boolean isWaiting() {
         return !held.isEmpty() || dropped > 0;
     }
 
@@ -104,20 +190,54 @@ public final class AuditOutbox {
     }
 
     private boolean sendOldest(AccountContext account, InternalClient client) {
-        Held oldest = held.peek();
+        AuditEvent oldest = held.isEmpty() ? null : held.firstEntry().getValue();
         byte[] event =
-                oldest == null ? JetStreamJson.write(event(account, "dropped").put("dropped", dropped)) : oldest.event;
+                oldest == null ? JetStreamJson.write(event(account, "dropped").put("dropped", dropped)) : oldest.json();
         if (!send(account, client, event) && managed) {
             return false;
         }
         if (oldest == null) {
             dropped = 0;
+            return true;
+        }
+        held.pollFirstEntry();
+        if (managed) {
+            releaseLater(account.loopContext().loop(), oldest);
         } else {
-            held.remove();
-            counts.merge(oldest.kind, -1, Integer::sum);
-            memory.charge(-oldest.bytes());
+            release(oldest);
         }
         return true;
+    }
+
+    private void releaseLater(GroupLoop loop, AuditEvent event) {
+        var _ = loop.schedule(RECENT_NANOS, () -> release(event));
+    }
+
+    private synchronized void release(AuditEvent event) {
+        count(event, -1);
+        spool.remove(event);
+    }
+
+    private void count(AuditEvent event, int sign) {
+        counts.merge(event.kind(), sign, Integer::sum);
+        charge(sign * bytes(event));
+    }
+
+    private synchronized void charge(long bytes) {
+        charged += bytes;
+        memory.charge(bytes);
+    }
+
+    private boolean hasRoom(long bytes) {
+        return charged + bytes <= RESERVE_BYTES || memory.fits(bytes);
+    }
+
+    private static long bytes(AuditEvent event) {
+        return (long) event.json().length + OVERHEAD_BYTES;
+    }
+
+    private static ByteBuffer key(AuditEvent event) {
+        return ByteBuffer.wrap(event.json());
     }
 
     private static boolean send(AccountContext account, InternalClient client, byte[] event) {

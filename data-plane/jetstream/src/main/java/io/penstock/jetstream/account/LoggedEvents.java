@@ -10,10 +10,7 @@ import java.util.function.Function;
  * failed first; the audit log takes each id once. Owned by the log's loop.
  */
 public final class LoggedEvents {
-    /** A leader that has lasted this long after a change has published its event. */
-    private static final long RECENT_NANOS = 30_000_000_000L;
-
-    /** The leader keeps an event in memory while nobody subscribes, so the other replicas keep theirs longer. */
+    /** The leader keeps an event while nobody subscribes, so the other replicas keep theirs longer. */
     private static final long UNHEARD_NANOS = 24 * 3_600_000_000_000L;
 
     /** Room for about 2,500 usual events. A leader publishes each as it applies it, so only the newest can be missing. */
@@ -22,6 +19,7 @@ public final class LoggedEvents {
     private record Logged(AuditEvent event, long keptUntil) {}
 
     private final GroupLoop loop;
+    private final boolean replicated;
     private final Function<String, AccountContext> accounts;
     private final ArrayDeque<Logged> recent = new ArrayDeque<>(0);
     private long bytes;
@@ -29,8 +27,9 @@ public final class LoggedEvents {
     private boolean hasLeader;
 
     /** @param accounts gives an account on the loop */
-    public LoggedEvents(GroupLoop loop, Function<String, AccountContext> accounts) {
+    public LoggedEvents(GroupLoop loop, boolean replicated, Function<String, AccountContext> accounts) {
         this.loop = loop;
+        this.replicated = replicated;
         this.accounts = accounts;
     }
 
@@ -40,7 +39,7 @@ public final class LoggedEvents {
             return;
         }
         boolean unheard = AuditOutbox.lacksSubscriber(accounts.apply(event.account()));
-        recent.add(new Logged(event, loop.steady() + (unheard ? UNHEARD_NANOS : RECENT_NANOS)));
+        recent.add(new Logged(event, loop.steady() + (unheard ? UNHEARD_NANOS : AuditOutbox.RECENT_NANOS)));
         bytes += event.json().length;
         while (bytes > MAX_BYTES || isOver(recent.element())) {
             bytes -= recent.remove().event.json().length;
@@ -63,6 +62,6 @@ public final class LoggedEvents {
 
     private void publish(AuditEvent event) {
         AccountContext account = accounts.apply(event.account());
-        account.shared().audit().publish(account, event);
+        account.shared().audit().publish(account, event, replicated);
     }
 }

@@ -96,7 +96,9 @@ public final class HostedGroup {
         this.quorum = new QuorumWatch(
                 applier, account -> services.streams().apply(account).context().advisories());
         this.audit = new LoggedEvents(
-                applier.loop(), account -> services.streams().apply(account).context());
+                applier.loop(),
+                name.replicated(),
+                account -> services.streams().apply(account).context());
         applier.streams().storedBytes().reportTo(new NodeUsage(services.accounts()), services.loop()::defer);
     }
 

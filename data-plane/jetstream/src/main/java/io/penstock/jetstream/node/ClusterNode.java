@@ -136,9 +136,9 @@ public final class ClusterNode implements ClusterMember {
         this.self = settings.name();
         // Deletions have their own room, so that no flood of updates displaces them.
         this.deletions =
-                new LoggedEvents(loop, account -> control.account(account).context());
+                new LoggedEvents(loop, true, account -> control.account(account).context());
         this.changes =
-                new LoggedEvents(loop, account -> control.account(account).context());
+                new LoggedEvents(loop, true, account -> control.account(account).context());
         MetaStore store = new MetaStore(disk, directory);
         this.machine = new MetaMachine(loop, store, writer, new Changes());
         this.streams = new MetadataStreams(machine);

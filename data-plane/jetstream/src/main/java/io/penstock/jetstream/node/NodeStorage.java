@@ -3,6 +3,7 @@ package io.penstock.jetstream.node;
 import io.penstock.consensus.CheckpointPolicy;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.jetstream.account.AuditFile;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.cluster.membership.StoreIdentity;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -24,8 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,6 +40,7 @@ import org.slf4j.LoggerFactory;
 public final class NodeStorage {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
     private static final long CHECKPOINT_SECONDS = 30;
+    private static final long AUDIT_SECONDS = 2;
     private static final long LOOK_MILLIS = 200;
     private static final String JOURNAL = "journal";
 
@@ -59,6 +64,16 @@ public final class NodeStorage {
     private final List<SoloStorage> solos = new ArrayList<>();
     private final SpareRoom spare;
     private final ScheduledExecutorService watch;
+
+    /** Its thread starts with the first audit event. Answers wait for it, so it does not queue behind reads. */
+    private final ExecutorService auditWriter = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().name("audit-writer").daemon().factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
 
     /** Has the groups take checkpoints; set once there are any. */
     private volatile Runnable groups = () -> {};
@@ -108,6 +123,11 @@ public final class NodeStorage {
                 disk, directory, journal::writtenBytes, journal::uncheckpointedBytes, JOURNAL_LIMIT, this::hurry);
         spare = new SpareRoom(disk, directory);
         hosts.accounts().plans().watchDisk(() -> room.free() - room.reserve());
+        hosts.accounts()
+                .keepAuditEvents(
+                        new AuditFile(disk, directory),
+                        auditWriter,
+                        hosts.control().loop());
         checkpoints = CheckpointPolicy.DEFAULT.deferring(room::deferrableBytes);
         List<GroupHost> loops = hosts.all();
         int logs = Math.max(loops.size(), SoloStorage.existing(disk, directory, journal));
@@ -247,8 +267,20 @@ public final class NodeStorage {
     public void close(NodeLoops loops) {
         watch.shutdownNow();
         solos.forEach(solo -> solo.log().close());
+        finishAuditWrites();
         loops.close();
         solos.forEach(solo -> solo.stores().close());
         journal.close();
+    }
+
+    private void finishAuditWrites() {
+        auditWriter.shutdown();
+        try {
+            if (!auditWriter.awaitTermination(AUDIT_SECONDS, TimeUnit.SECONDS)) {
+                LOG.warn("the last audit events were not written within {} s", AUDIT_SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -25,17 +25,17 @@ public record AuditEvent(String account, Kind kind, byte[] json) {
 
     /** Wraps a whole record in one of type {@link RecordType#AUDITED}. */
     public byte[] wrap(byte[] record) {
-        return new ByteWriter(record.length + json.length + 80)
+        ByteWriter out = new ByteWriter(record.length + json.length + 80)
                 .u8(RecordType.AUDITED.code())
-                .u8(record[0])
-                .text(account)
-                .u8(kind.code)
-                .block(json)
-                .raw(record, 1, record.length - 1)
-                .toBytes();
+                .u8(record[0]);
+        return write(out).raw(record, 1, record.length - 1).toBytes();
     }
 
-    static AuditEvent read(ByteReader in) {
+    public ByteWriter write(ByteWriter out) {
+        return out.text(account).u8(kind.code).block(json);
+    }
+
+    public static AuditEvent read(ByteReader in) {
         return new AuditEvent(in.text(), Kind.of(in.u8()), in.block());
     }
 

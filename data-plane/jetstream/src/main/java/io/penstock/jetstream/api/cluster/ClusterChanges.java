@@ -339,13 +339,13 @@ public final class ClusterChanges {
 
     /** @param unconfirmed the answer in place of success, or null */
     private static void answerDelete(ApiCall call, StreamAssignment stream, ApiError unconfirmed, boolean audited) {
+        if (!audited && !call.isPart()) {
+            AuditEvents.answered(call, null);
+        }
         if (unconfirmed == null) {
             Responder.successWithoutEvent(call, DELETE);
         } else {
             Responder.errorWithoutEvent(call, DELETE, unconfirmed);
-        }
-        if (!audited && !call.isPart()) {
-            AuditEvents.answered(call, null);
         }
         call.account().advisories().stream("DELETED", stream.stream(), "delete");
     }

@@ -178,12 +178,12 @@ public final class RedriveRequests {
                 Responder.error(call, TYPE, JsError.CLUSTER_NOT_AVAIL.of());
                 return;
             }
+            AuditEvents.consumer(call, "update", stream.name(), leader.config());
             Responder.ok(
                     call,
                     TYPE,
                     fields.set(
                             "redrive", JetStreamJson.tree(leader.deadLetters().redriveStatus())));
-            AuditEvents.consumer(call, "update", stream.name(), leader.config());
         });
     }
 

@@ -25,7 +25,7 @@ import java.util.UUID;
 /**
  * Publishes what clients create, change and delete on {@code $SYS.ACCOUNT.<account>.JS.AUDIT} in the system account, for
  * the control plane's audit log. The log that carries a change also carries its event. For any other request, the node
- * that answers publishes one. Called on the loop.
+ * that answers publishes one, before the answer. Called on the loop.
  */
 public final class AuditEvents {
     private static final String STREAM_DELETE = "stream.delete";
@@ -44,7 +44,7 @@ public final class AuditEvents {
     private AuditEvents() {}
 
     /**
-     * A request was answered; publishes an event if it was one to change a stream.
+     * A request is about to be answered; publishes an event if it was one to change a stream.
      *
      * @param error why it was refused, or null
      */
@@ -52,6 +52,21 @@ public final class AuditEvents {
         String action = streamAction(call);
         if (action != null) {
             publish(call, action, streamOf(call), null, error);
+        }
+    }
+
+    /** Sends an answer. That of a client's change waits until a kill of this node would not lose its event. */
+    static void sendAnswer(ApiCall call, byte[] headers, byte[] answer) {
+        HostedAccount account = call.account();
+        String reply = call.reply();
+        if (call.isPart() || call.management() || ApiSubjects.onlyReads(call.subject())) {
+            account.send(reply, null, headers, answer);
+        } else {
+            account.context()
+                    .shared()
+                    .audit()
+                    .afterSaving(
+                            account.host().loop(), answer.length, () -> account.send(reply, null, headers, answer));
         }
     }
 

@@ -168,15 +168,15 @@ public final class Responder {
     }
 
     private static void send(ApiCall call, ApiError error, byte[] headers, byte[] bytes) {
-        reply(call, error, headers, bytes);
         if (!call.isPart()) {
             AuditEvents.answered(call, error);
         }
+        reply(call, error, headers, bytes);
     }
 
     private static void reply(ApiCall call, ApiError error, byte[] headers, byte[] bytes) {
         if (call.reply() != null) {
-            call.account().send(call.reply(), null, headers, bytes);
+            AuditEvents.sendAnswer(call, headers, bytes);
         }
         if (call.answered() != null) {
             call.answered().run();

@@ -1,0 +1,206 @@
+package io.penstock.jetstream.account;
+
+import static io.penstock.jetstream.Answers.error;
+import static io.penstock.jetstream.TestingMembers.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingSimNode;
+import io.penstock.jetstream.TestingSimNode.Inbox;
+import io.penstock.jetstream.TestingSimNode.Message;
+import io.penstock.storage.disk.TestingDisk;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Audit events that one node alone has, on a disk that writes when the test says so. */
+class AuditSpoolTest {
+    private static final Path STORE = Path.of("/js");
+    private static final Path FILE = STORE.resolve("audit-events");
+
+    private final TestingDisk disk = new TestingDisk();
+    private final Queue<Runnable> writes = new ArrayDeque<>();
+    private final TestingSimNode node = new TestingSimNode();
+
+    @BeforeEach
+    void start() throws IOException {
+        disk.createDirectories(STORE);
+        disk.forceDirectory(STORE.getParent());
+        node.limits = TestingSimNode.UNLIMITED.withPolicy(1, true);
+        node.start();
+    }
+
+    private void useDisk() {
+        node.hosts.accounts().keepAuditEvents(new AuditFile(disk, STORE), writes::add, node.loop);
+    }
+
+    private Inbox ask(String subject, String body) {
+        Inbox inbox = node.inbox();
+        node.send("$JS.API." + subject, inbox.subject, body);
+        node.loop.runAll();
+        return inbox;
+    }
+
+    private Inbox refuse() {
+        return ask("STREAM.DELETE.absent", "");
+    }
+
+    private void write() {
+        while (!writes.isEmpty()) {
+            writes.remove().run();
+        }
+        node.loop.runAll();
+    }
+
+    /** What a node publishes that starts with this disk and nothing else. */
+    private static List<Message> repeatedFrom(TestingDisk left) {
+        TestingSimNode next = new TestingSimNode().start();
+        next.hosts.accounts().keepAuditEvents(new AuditFile(left, STORE), Runnable::run, next.loop);
+        next.hosts.enable("A", next.client, TestingSimNode.UNLIMITED.withPolicy(1, true));
+        next.loop.advance(5 * SECOND);
+        return next.client.systemEvents;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            STREAM.DELETE.absent |              | 10059
+            STREAM.CREATE.T      | {"name":"T"} | 0
+            STREAM.PURGE.S       |              | 0
+            STREAM.DELETE.S      |              | 0
+            CONSUMER.DELETE.S.d  |              | 0
+            """)
+    void anAnswerWaitsUntilItsEventOutlastsAPowerLoss(String subject, String body, int code) {
+        node.createStream("S", "");
+        node.createConsumer("S", "d", "");
+        node.client.systemEvents.clear();
+        useDisk();
+
+        Inbox inbox = ask(subject, body == null ? "" : body);
+        assertThat(inbox.messages).isEmpty();
+        assertThat(ask("INFO", "").messages).hasSize(1);
+        write();
+
+        assertThat(error(TestingSimNode.json(inbox.take()))).isEqualTo(code);
+        assertThat(repeatedFrom(disk.forcedOnly())).hasSize(1).isEqualTo(node.client.systemEvents);
+    }
+
+    @Test
+    void aStalledDiskDelaysAnswersOnce() {
+        useDisk();
+        Inbox first = refuse();
+        node.loop.advance(AuditOutbox.SAVE_NANOS - 1);
+        assertThat(first.messages).isEmpty();
+        node.loop.advance(1);
+
+        assertThat(first.messages).hasSize(1);
+        assertThat(refuse().messages).hasSize(1);
+        assertThat(node.client.systemEvents).hasSize(2);
+        write();
+        assertThat(first.messages).hasSize(1);
+    }
+
+    @Test
+    void aDiskThatRefusesDelaysNoAnswerAndGetsTheEventWithTheNext() {
+        useDisk();
+        disk.failWith((operation, _) -> {
+            if (operation.equals("write")) {
+                throw new IOException("No space left on device");
+            }
+        });
+        Inbox first = refuse();
+        write();
+        assertThat(first.messages).hasSize(1);
+        assertThat(disk.files()).isEmpty();
+
+        disk.failWith((_, _) -> {});
+        refuse();
+        write();
+        assertThat(repeatedFrom(disk.forcedOnly())).hasSize(2).isEqualTo(node.client.systemEvents);
+    }
+
+    @Test
+    void aFloodOfRefusalsIsBoundedLeavesRoomForADeletionAndIsForgotten() {
+        node.createStream("S", "");
+        node.loop.advance(AuditOutbox.RECENT_NANOS);
+        MemoryLedger.Share memory = node.hosts.accounts().get("A").memory();
+        useDisk();
+        for (int i = 0; i < AuditOutbox.MAX_EVENTS_OF_A_KIND; i++) {
+            refuse().close();
+        }
+        assertThat(writes).hasSize(1);
+        write();
+        long held = memory.bytes();
+
+        assertThat(refuse().messages).hasSize(1);
+        assertThat(writes).isEmpty();
+        assertThat(memory.bytes()).isEqualTo(held);
+        ask("STREAM.DELETE.S", "");
+        write();
+        assertThat(repeatedFrom(disk.forcedOnly()))
+                .hasSize(AuditOutbox.MAX_EVENTS_OF_A_KIND + 1)
+                .endsWith(node.client.systemEvents.getLast());
+
+        node.loop.advance(AuditOutbox.RECENT_NANOS);
+        write();
+        assertThat(disk.files()).isEmpty();
+        assertThat(memory.bytes()).isZero();
+    }
+
+    @Test
+    void anAccountAtItsMemoryBoundKeepsItsRefusal() {
+        useDisk();
+        node.hosts.accounts().get("A").memory().charge(node.options.memoryBudget());
+        Inbox inbox = refuse();
+        assertThat(inbox.messages).isEmpty();
+        write();
+
+        assertThat(repeatedFrom(disk.forcedOnly())).hasSize(1);
+    }
+
+    @Test
+    void aTornEndCostsOnlyItsEvent() {
+        useDisk();
+        refuse();
+        write();
+        int whole = disk.bytes(FILE).length;
+        refuse();
+        write();
+        byte[] both = disk.bytes(FILE);
+        for (int kept : new int[] {whole + 2, whole + 40, both.length - 1}) {
+            for (int length : new int[] {kept, both.length + 8}) {
+                TestingDisk left = disk.powerLoss(new Random(1));
+                byte[] torn = Arrays.copyOf(Arrays.copyOf(both, kept), length);
+                if (length > kept) {
+                    torn[kept] = (byte) ~both[kept];
+                }
+                left.overwrite(FILE, torn);
+                assertThat(repeatedFrom(left)).containsExactly(node.client.systemEvents.getFirst());
+            }
+        }
+    }
+
+    @Test
+    void theEventsOfAnAccountThatNeverReturnsAreForgotten() {
+        useDisk();
+        refuse();
+        write();
+        TestingDisk left = disk.forcedOnly();
+        TestingSimNode next = new TestingSimNode().start();
+        next.hosts.disable("A");
+        next.loop.runAll();
+        next.hosts.accounts().keepAuditEvents(new AuditFile(left, STORE), Runnable::run, next.loop);
+        next.loop.runAll();
+
+        next.loop.advance(AuditOutbox.ENABLE_NANOS - 1);
+        assertThat(left.files()).containsExactly(FILE);
+        next.loop.advance(1);
+        assertThat(left.files()).isEmpty();
+    }
+}
