@@ -16,6 +16,9 @@ import java.util.regex.Pattern;
 public class BankReferences {
     private static final Pattern SEPARATORS = Pattern.compile("[^\\p{L}\\p{N}]");
 
+    /** Stripe's id of a charge, a refund or a dispute. */
+    private static final Pattern PROVIDER_ID = Pattern.compile("\\b(pi|ch|py|re|dp|du)_\\p{Alnum}{14,}");
+
     private final Sql sql;
 
     BankReferences(Sql sql) {
@@ -34,6 +37,10 @@ public class BankReferences {
 
     /** Refuses what the organisation has already, unless that was reversed. The caller holds the organisation's lock. */
     public void requireNew(String orgId, long amount, String reference) {
+        if (PROVIDER_ID.matcher(reference).find()) {
+            throw ProblemException.conflict(
+                    "The reference names a card payment at Stripe. Billing books those itself; record only bank transfers.");
+        }
         String wanted = compact(reference);
         for (Recorded earlier : sql.list(
                 """

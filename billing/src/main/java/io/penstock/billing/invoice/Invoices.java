@@ -171,13 +171,17 @@ public class Invoices {
 
     /**
      * Books money that has already gone back to the card. It comes out of the invoice's unspent excess first, and then
-     * gets a credit note. Returns the rest, which the caller must reverse. The caller holds the organisation's lock.
+     * gets a credit note, unless it is exactly what is left of an earlier credit note.
+     * Returns the rest, which the caller must reverse. The caller holds the organisation's lock.
      */
     public long recordRefund(String orgId, String invoiceId, long amount, String note) {
         Customer customer = customers.get(orgId);
         Invoice invoice = store.get(orgId, invoiceId);
         long left = amount;
         for (String creditId : uses.paidFor(orgId, invoiceId)) {
+            left -= uses.refundedByCard(customer, creditId, left, "Refund: " + note);
+        }
+        for (String creditId : uses.leftOfCreditNotes(orgId, left)) {
             left -= uses.refundedByCard(customer, creditId, left, "Refund: " + note);
         }
         long credited = Math.clamp(refundable(invoice), 0, left);
@@ -194,11 +198,33 @@ public class Invoices {
      * @param invoiceId null for a payment that never had an invoice
      */
     public String recordFailedRefund(String orgId, String invoiceId, long amount, String refundId) {
-        Customer customer = customers.get(orgId);
         String source = invoiceId == null ? refundId : invoiceId;
-        ledger.transfer(customer, source, "Refund " + refundId + " failed", CASH, RECEIVABLE, amount);
-        String creditId = credits.deposit(customer, amount, "A refund that did not reach the card", invoiceId);
+        return keep(
+                orgId,
+                source,
+                amount,
+                "Refund " + refundId + " failed",
+                "A refund that did not reach the card",
+                invoiceId);
+    }
+
+    /** As {@link #recordFailedRefund}, for money that a card's bank has given back after a lost dispute. */
+    public String recordWithoutInvoice(String orgId, String paymentId, long amount, String reference) {
+        return keep(orgId, paymentId, amount, "Payment " + reference, "A card payment without an invoice", null);
+    }
+
+    private String keep(String orgId, String source, long amount, String memo, String reason, String invoiceId) {
+        Customer customer = customers.get(orgId);
+        ledger.transfer(customer, source, memo, CASH, RECEIVABLE, amount);
+        String creditId = credits.deposit(customer, amount, reason, invoiceId);
         fromCredit.payOpenInvoices(customer, creditId);
         return creditId;
+    }
+
+    /** Books a card payment that got no invoice, and its return. The caller holds the organisation's lock. */
+    public void recordReturned(String orgId, String paymentId, long amount) {
+        Customer customer = customers.get(orgId);
+        ledger.transfer(customer, paymentId, "Payment " + paymentId, CASH, RECEIVABLE, amount);
+        ledger.transfer(customer, paymentId, "Payment " + paymentId + " returned", RECEIVABLE, CASH, amount);
     }
 }

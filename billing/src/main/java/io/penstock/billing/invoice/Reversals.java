@@ -10,6 +10,7 @@ import io.penstock.billing.invoice.InvoiceView.Status;
 import io.penstock.billing.ledger.Ledger;
 import io.penstock.billing.ledger.LedgerAccount;
 import io.penstock.billing.mail.Notices;
+import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.money.Money;
 import io.penstock.billing.rating.Interval;
 import io.penstock.billing.store.Ids;
@@ -58,12 +59,16 @@ public class Reversals {
         }
     }
 
+    /** A card payment that got no invoice. {@code creditIds} hold what did not reach the card when it was returned. */
+    public record Returned(String orgId, String paymentId, String description, List<String> creditIds) {}
+
     /** What one reversal has changed so far. */
     private static final class Effects {
         final Map<LedgerAccount, Long> debits = new EnumMap<>(LedgerAccount.class);
         final Set<Invoice> dueAgain = new LinkedHashSet<>();
         final List<Invoice> reopened = new ArrayList<>();
         final Map<Invoice, Long> rebilled = new LinkedHashMap<>();
+        final List<Draft.Line> returnedTwice = new ArrayList<>();
 
         void debit(LedgerAccount account, long amount) {
             debits.merge(account, amount, Long::sum);
@@ -129,6 +134,24 @@ public class Reversals {
         Customer customer = customers.get(orgId);
         post(customer, invoiceId, memo, LedgerAccount.CASH, effects);
         String what = "A payment of " + Money.format(amount, invoice.currency) + " for " + invoice.number;
+        finish(customer, id, "Payment reversed", what + " " + cause.sentence, effects);
+        return effects.dueAgain.stream().map(due -> due.id).toList();
+    }
+
+    /** As {@link #payment}, for one that the books have already returned. What its credits do not hold is billed. */
+    public List<String> returnedPayment(Returned payment, String id, long amount, Cause cause, String memo) {
+        Effects effects = new Effects();
+        long left = amount;
+        for (String creditId : payment.creditIds()) {
+            left -= withdraw(payment.orgId(), creditId, left, effects);
+        }
+        if (left > 0) {
+            effects.debit(LedgerAccount.CARRIED, left);
+            effects.returnedTwice.add(Draft.carried("Returned to you twice: " + payment.description(), left));
+        }
+        Customer customer = customers.get(payment.orgId());
+        post(customer, payment.paymentId(), memo, LedgerAccount.CASH, effects);
+        String what = "A payment of " + Money.format(amount, customer.currency) + " (" + payment.description() + ")";
         finish(customer, id, "Payment reversed", what + " " + cause.sentence, effects);
         return effects.dueAgain.stream().map(due -> due.id).toList();
     }
@@ -231,8 +254,8 @@ public class Reversals {
     }
 
     private void finish(Customer customer, String id, String subject, String what, Effects effects) {
-        if (!effects.rebilled.isEmpty()) {
-            Invoice invoice = store.get(customer.orgId, billAgain(customer, effects.rebilled));
+        if (!effects.rebilled.isEmpty() || !effects.returnedTwice.isEmpty()) {
+            Invoice invoice = store.get(customer.orgId, billAgain(customer, effects));
             if (invoice.status == Status.OPEN) {
                 effects.dueAgain.add(invoice);
                 effects.reopened.add(invoice);
@@ -253,19 +276,25 @@ public class Reversals {
         notices.send(customer.orgId, "reversed:" + id, subject, text.toString());
     }
 
-    private String billAgain(Customer customer, Map<Invoice, Long> amounts) {
-        List<Invoice> invoices = amounts.keySet().stream()
+    private String billAgain(Customer customer, Effects effects) {
+        List<Invoice> invoices = effects.rebilled.keySet().stream()
                 .sorted(Comparator.comparing(invoice -> invoice.number))
                 .toList();
-        List<Draft.Line> lines = invoices.stream()
-                .map(invoice ->
-                        Draft.carried("Due again for " + invoice.number + " after a reversal", amounts.get(invoice)))
-                .toList();
-        Interval period = new Interval(
-                Collections.min(
-                        invoices.stream().map(invoice -> invoice.periodStart).toList()),
-                Collections.max(
-                        invoices.stream().map(invoice -> invoice.periodEnd).toList()));
+        List<Draft.Line> lines = new ArrayList<>();
+        for (Invoice invoice : invoices) {
+            lines.add(Draft.carried(
+                    "Due again for " + invoice.number + " after a reversal", effects.rebilled.get(invoice)));
+        }
+        lines.addAll(effects.returnedTwice);
+        Interval period = invoices.isEmpty()
+                ? Interval.of(BillingPeriod.of(clock.now()))
+                : new Interval(
+                        Collections.min(invoices.stream()
+                                .map(invoice -> invoice.periodStart)
+                                .toList()),
+                        Collections.max(invoices.stream()
+                                .map(invoice -> invoice.periodEnd)
+                                .toList()));
         return issuer.issueCarried(customer, lines, new Issuer.Occasion(period, clock.now(), false, null, null));
     }
 

@@ -24,8 +24,7 @@ class Disputes {
     private final BillingClock clock;
     private final Providers providers;
     private final Invoices invoices;
-    private final Reversals reversals;
-    private final CardCollections collections;
+    private final Refunds refunds;
     private final Event<MoneyMoved> moved;
 
     Disputes(
@@ -35,8 +34,7 @@ class Disputes {
             BillingClock clock,
             Providers providers,
             Invoices invoices,
-            Reversals reversals,
-            CardCollections collections,
+            Refunds refunds,
             Event<MoneyMoved> moved) {
         this.transactions = transactions;
         this.entities = entities;
@@ -44,8 +42,7 @@ class Disputes {
         this.clock = clock;
         this.providers = providers;
         this.invoices = invoices;
-        this.reversals = reversals;
-        this.collections = collections;
+        this.refunds = refunds;
         this.moved = moved;
     }
 
@@ -84,21 +81,27 @@ class Disputes {
 
     private void book(Payment payment, Dispute dispute) {
         long reversed = sql.one("""
-                insert into payment_dispute values (?, ?, ?, ?, 0)
+                insert into payment_dispute (id, org_id, payment_id, status, reversed) values (?, ?, ?, ?, 0)
                 on conflict (id) do update set status = excluded.status returning reversed
                 """, Sql.LONG, dispute.id(), payment.orgId, payment.id, dispute.status());
-        if (payment.invoiceId == null) {
-            return;
-        }
         if (reversed == 0 && dispute.status().equals("lost")) {
             reverse(payment, dispute);
         } else if (reversed > 0 && isWon(dispute)) {
             sql.update("update payment_dispute set reversed = 0 where id = ?", dispute.id());
+            bookAgain(payment, dispute, reversed);
+        }
+    }
+
+    private void bookAgain(Payment payment, Dispute dispute, long amount) {
+        String reference = payment.id + ", dispute " + dispute.id() + " won";
+        if (payment.invoiceId != null) {
             payment.state = Payment.State.SUCCEEDED;
             payment.failureCode = null;
             payment.reversedAt = null;
-            invoices.recordPayment(
-                    payment.orgId, payment.invoiceId, reversed, payment.id + ", dispute " + dispute.id() + " won");
+            invoices.recordPayment(payment.orgId, payment.invoiceId, amount, reference);
+        } else if (refunds.fitsLedger(payment)) {
+            String creditId = invoices.recordWithoutInvoice(payment.orgId, payment.id, amount, reference);
+            sql.update("update payment_dispute set credit_id = ? where id = ?", creditId, dispute.id());
         }
     }
 
@@ -111,15 +114,18 @@ class Disputes {
             return;
         }
         sql.update("update payment_dispute set reversed = ? where id = ?", amount, dispute.id());
-        if (amount == standing) {
+        if (payment.invoiceId == null) {
+            // All of such a payment goes back, and the bank has now returned this part of it.
+            if (payment.awaitsInvoice()) {
+                refunds.giveBack(payment);
+            }
+            amount = refunds.coverUnsent(payment, amount);
+        } else if (amount == standing) {
             payment.state = Payment.State.FAILED;
             payment.failureCode = "disputed";
             payment.reversedAt = clock.now();
         }
         String memo = "Payment " + payment.id + " reversed: dispute " + dispute.id() + " lost";
-        // The card's holder has objected to this amount, so it is not charged again unless the customer asks.
-        reversals
-                .payment(payment.orgId, payment.invoiceId, dispute.id(), amount, Reversals.Cause.DISPUTE, memo)
-                .forEach(collections::end);
+        refunds.takeBack(payment, dispute.id(), amount, Reversals.Cause.DISPUTE, memo);
     }
 }

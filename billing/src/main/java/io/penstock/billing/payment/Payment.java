@@ -84,6 +84,10 @@ public class Payment {
     /** When background work looks at the payment next. */
     public Instant nextAt;
 
+    boolean isByCard() {
+        return kind != Kind.BANK_TRANSFER;
+    }
+
     boolean isUnresolved() {
         return state == State.PENDING || state == State.REQUIRES_ACTION;
     }

@@ -15,7 +15,7 @@ public class PaymentAlerts {
     /** States of a dispute in which the seller keeps the money. */
     static final Set<String> DISPUTE_WON = Set.of("won", "warning_closed", "prevented");
 
-    /** How long a failed refund, or a lost dispute that has no invoice to open, stays listed. */
+    /** How long a failed refund, or a lost dispute in a currency that the organisation has left, stays listed. */
     private static final Duration SHOWN_FOR = Duration.ofDays(30);
 
     private static final Duration STUCK_AFTER = Duration.ofDays(1);
@@ -36,9 +36,10 @@ public class PaymentAlerts {
         return sql.list(
                 """
                 select org_id, description, amount, currency, 'is disputed: ' || dispute_status, disputed_at as at
-                from payment
+                from payment p
                 where disputed_at is not null and dispute_status <> all (?::text[])
-                      and (dispute_status <> 'lost' or (invoice_id is null and disputed_at > ?))
+                      and (dispute_status <> 'lost'
+                           or (disputed_at > ? and currency <> (select currency from customer where org_id = p.org_id)))
                 union all
                 select org_id, description, amount, currency, 'has no outcome', created_at from payment
                 where next_at is not null and state in ('PENDING', 'REQUIRES_ACTION') and created_at < ?

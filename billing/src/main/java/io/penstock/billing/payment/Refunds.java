@@ -4,6 +4,7 @@ import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.invoice.Reversals;
+import io.penstock.billing.money.Money;
 import io.penstock.billing.payment.provider.CardProvider.Refunded;
 import io.penstock.billing.payment.provider.Refund;
 import io.penstock.billing.payment.provider.RefundResult;
@@ -15,6 +16,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -27,6 +29,9 @@ import org.jboss.logging.Logger;
 @ApplicationScoped
 public class Refunds {
     private static final Logger LOG = Logger.getLogger(Refunds.class);
+
+    /** Ends the ledger's memo of a refund that staff did not book. */
+    private static final String AT_THE_PROVIDER = ", made at the card provider";
 
     private final Transactions transactions;
     private final EntityManager entities;
@@ -69,12 +74,18 @@ public class Refunds {
         this.customers = customers;
     }
 
-    /** Issues the credit note and spreads the amount over the invoice's payments, oldest first. Needs the lock. */
+    /**
+     * Issues the credit note and spreads the amount over the invoice's payments. Cards come first, so that staff transfer
+     * only what they cannot also refund at the provider. Needs the lock.
+     */
     public void refund(String orgId, String invoiceId, long amount, String note) {
         invoices.refund(orgId, invoiceId, amount, note);
         long left = amount;
         boolean disputed = false;
-        for (Payment payment : attempts.of(orgId, invoiceId)) {
+        List<Payment> payments = attempts.of(orgId, invoiceId).stream()
+                .sorted(Comparator.comparing(payment -> !payment.isByCard()))
+                .toList();
+        for (Payment payment : payments) {
             long part = Math.min(left, payment.amount - payment.refunded);
             if (payment.state != Payment.State.SUCCEEDED || part == 0) {
                 continue;
@@ -83,7 +94,7 @@ public class Refunds {
                 disputed = true;
                 continue;
             }
-            if (payment.kind != Payment.Kind.BANK_TRANSFER && !providers.hasCards()) {
+            if (payment.isByCard() && !providers.hasCards()) {
                 throw ProblemException.conflict("The invoice was paid by card, and Stripe is no longer configured.");
             }
             store(payment, part);
@@ -92,10 +103,43 @@ public class Refunds {
         if (disputed && left > 0) {
             throw ProblemException.conflict("The card payment is disputed, so the bank already holds the money.");
         }
+        if (left > 0 && payments.stream().anyMatch(payment -> payment.isByCard() && payment.refunded > 0)) {
+            throw ProblemException.conflict("Stripe has already refunded this part of the card payment.");
+        }
     }
 
-    /** Returns an upfront payment that has no invoice. It never reached the ledger, so no credit note is needed. */
+    /**
+     * Books a bank transfer that returns unspent credit. Money that can go back to a card is refused: only the provider
+     * reports a card's refund, so that it is booked once. Needs the lock.
+     */
+    public void refundCredit(String orgId, String creditId, long amount, String note) {
+        // The refusals of this call come first, and the one below rolls it back.
+        reversals.refundCredit(orgId, creditId, amount, note);
+        String invoiceId = sql.first("select invoice_id from credit where id = ?", Sql.TEXT, creditId)
+                .orElse(null);
+        if (invoiceId == null || !providers.hasCards()) {
+            return;
+        }
+        for (Payment payment : attempts.of(orgId, invoiceId)) {
+            long room = Math.min(amount, payment.amount - payment.refunded);
+            if (payment.isByCard()
+                    && payment.state == Payment.State.SUCCEEDED
+                    && room > 0
+                    && !payment.isHeldByDispute()
+                    && !sql.exists(
+                            "select from payment_refund where payment_id = ? and failed_at is not null", payment.id)) {
+                throw ProblemException.conflict(
+                        "The invoice was paid by card. Refund %s of %s in Stripe's dashboard, and billing takes it from this credit."
+                                .formatted(Money.format(room, payment.currency), payment.reference));
+            }
+        }
+    }
+
+    /** Returns a payment that has no invoice. It was no revenue, so the ledger needs no credit note for it. */
     void giveBack(Payment payment) {
+        if (fitsLedger(payment)) {
+            invoices.recordReturned(payment.orgId, payment.id, payment.amount);
+        }
         payment.state = Payment.State.RETURNED;
         payment.nextAt = null;
         if (payment.refunded < payment.amount) {
@@ -196,9 +240,87 @@ public class Refunds {
         });
     }
 
-    /** Books a refund that was made at the provider. It counts towards the refunds that billing has not sent yet. */
+    /** Books a refund that was made at the provider, as far as staff have not booked the same money. */
     private void adopt(Payment payment, Refunded refund) {
-        long left = refund.amount();
+        if (payment.awaitsInvoice()) {
+            giveBack(payment);
+        }
+        long left = coverUnsent(payment, refund.amount());
+        String payout = left == refund.amount() ? payoutOf(payment, left).orElse(null) : null;
+        sql.update(
+                "insert into payment_refund (id, org_id, payment_id, amount, reference, created_at, payout)"
+                        + " values (?, ?, ?, ?, ?, ?, ?)",
+                Ids.next("ref"),
+                payment.orgId,
+                payment.id,
+                refund.amount(),
+                refund.reference(),
+                clock.now(),
+                payout);
+        payment.refunded = Math.min(payment.amount, payment.refunded + left);
+        if (left == 0 || payout != null) {
+            return;
+        }
+        String note = refund.reference() + AT_THE_PROVIDER;
+        long rest =
+                payment.invoiceId == null ? left : invoices.recordRefund(payment.orgId, payment.invoiceId, left, note);
+        takeBack(payment, refund.reference(), rest, Reversals.Cause.REFUND, "Refund: " + note);
+    }
+
+    /**
+     * The posting with which staff refunded exactly this amount of a credit that the charge's money can be in. Billing
+     * asked them for a bank transfer, and they have used the provider instead.
+     */
+    private Optional<String> payoutOf(Payment payment, long amount) {
+        return sql.first(
+                """
+                select posting_id from ledger_entry e join credit c on c.id = e.source
+                where e.org_id = ?1 and account = 'CASH' and -e.amount = ?2 and e.currency = ?3
+                  and memo like 'Refund: %' and memo not like '%' || ?4
+                  and (c.invoice_id = ?5 or (c.invoice_id is null and c.granted_by is null))
+                  and not exists (select from payment_refund r where r.org_id = ?1 and payout = posting_id)
+                order by posted_at limit 1
+                """,
+                Sql.TEXT,
+                payment.orgId,
+                amount,
+                payment.currency,
+                AT_THE_PROVIDER,
+                Objects.toString(payment.invoiceId, ""));
+    }
+
+    /** Books that the provider has taken money that the organisation had no claim to, so that it owes the amount. */
+    void takeBack(Payment payment, String id, long amount, Reversals.Cause cause, String memo) {
+        if (amount == 0 || !fitsLedger(payment)) {
+            return;
+        }
+        List<String> due = payment.invoiceId != null
+                ? reversals.payment(payment.orgId, payment.invoiceId, id, amount, cause, memo)
+                : reversals.returnedPayment(
+                        new Reversals.Returned(payment.orgId, payment.id, payment.description, creditsOf(payment)),
+                        id,
+                        amount,
+                        cause,
+                        memo);
+        // The card's holder has objected to this amount or was given it, so it is charged again only on request.
+        due.forEach(collections::end);
+    }
+
+    private List<String> creditsOf(Payment payment) {
+        return sql.list("""
+                select credit_id from payment_refund where payment_id = ?1 and credit_id is not null
+                union select credit_id from payment_dispute where payment_id = ?1 and credit_id is not null
+                """, Sql.TEXT, payment.id);
+    }
+
+    /** A payment without an invoice does not fix the organisation's currency. */
+    boolean fitsLedger(Payment payment) {
+        return payment.currency.equals(customers.get(payment.orgId).currency);
+    }
+
+    /** Counts money that has reached the card towards the refunds that billing has not sent yet. Returns the rest. */
+    long coverUnsent(Payment payment, long amount) {
+        long left = amount;
         // A failed refund without a credit is still in the books, as release 0.6.0 left it, so it counts too.
         for (Unsent unsent : sql.list("""
                 select id, amount from payment_refund
@@ -219,32 +341,7 @@ public class Refunds {
                         unsent.id());
             }
         }
-        sql.update(
-                "insert into payment_refund (id, org_id, payment_id, amount, reference, created_at) values (?, ?, ?, ?, ?, ?)",
-                Ids.next("ref"),
-                payment.orgId,
-                payment.id,
-                refund.amount(),
-                refund.reference(),
-                clock.now());
-        payment.refunded = Math.min(payment.amount, payment.refunded + left);
-        if (payment.awaitsInvoice()) {
-            giveBack(payment);
-        } else if (payment.invoiceId != null && left > 0) {
-            String note = refund.reference() + ", made at the card provider";
-            long rest = invoices.recordRefund(payment.orgId, payment.invoiceId, left, note);
-            if (rest > 0) {
-                reversals
-                        .payment(
-                                payment.orgId,
-                                payment.invoiceId,
-                                refund.reference(),
-                                rest,
-                                Reversals.Cause.REFUND,
-                                "Refund: " + note)
-                        .forEach(collections::end);
-            }
-        }
+        return left;
     }
 
     /** The money is back in the operator's account and still belongs to the customer, so it becomes credit. */
@@ -257,8 +354,7 @@ public class Refunds {
             return;
         }
         LOG.errorf("refund %s of %s failed: %s", refundId, payment.orgId, code);
-        // An upfront payment without an invoice does not fix the organisation's currency.
-        if (payment.currency.equals(customers.get(payment.orgId).currency)) {
+        if (fitsLedger(payment)) {
             payment.refunded = Math.max(0, payment.refunded - amount);
             String creditId = invoices.recordFailedRefund(payment.orgId, payment.invoiceId, amount, refundId);
             sql.update("update payment_refund set credit_id = ? where id = ?", creditId, refundId);

@@ -12,11 +12,15 @@ class LedgerChecks {
             from ledger_entry group by org_id, currency having sum(amount) <> 0 order by org_id limit ?
             """;
 
-    /** Each part is signed so that the ledger and the documents cancel out. */
+    /**
+     * Each part is signed so that the ledger and the documents cancel out. What is billed for a payment without an invoice
+     * is in no invoice's {@code amount_rebilled}, so the entry that carries it is left out.
+     */
     private static final String DIFFERENT = """
             with parts (org_id, account, amount) as (
               select org_id, replace(account, 'CARRIED', 'REVENUE'), amount from ledger_entry
               where account in ('RECEIVABLE', 'REVENUE', 'CARRIED', 'TAX', 'CUSTOMER_CREDIT')
+                and not (account = 'CARRIED' and starts_with(source, 'pay_'))
               union all
               select org_id, v.* from invoice,
                 lateral (values ('RECEIVABLE', -amount_due), ('REVENUE', subtotal - amount_rebilled), ('TAX', tax)) v

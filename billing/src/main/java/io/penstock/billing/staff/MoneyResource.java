@@ -199,7 +199,7 @@ public class MoneyResource {
             StaffForms.Refund form) {
         return transactions.change(org, () -> {
             keys.once(org, "refund " + id, key, () -> {
-                reversals.refundCredit(org, id, form.amount(), form.note());
+                refunds.refundCredit(org, id, form.amount(), form.note());
                 return id;
             });
             return credits.view(org, id);

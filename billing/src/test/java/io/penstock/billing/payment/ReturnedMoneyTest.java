@@ -2,11 +2,13 @@ package io.penstock.billing.payment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.billing.invoice.Reversals;
 import io.penstock.billing.ledger.Ledger;
 import io.penstock.billing.ledger.LedgerAccount;
 import io.penstock.billing.payment.stripe.TestingStripe.Delivery;
 import io.penstock.billing.payment.stripe.TestingStripe.Fault;
 import io.penstock.billing.testing.TestingControlPlane.Answer;
+import io.penstock.support.sql.Sql;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
 import java.time.Duration;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Refunds and disputes that start at Stripe. After each test the ledger's cash is what Stripe has kept. */
 @QuarkusTest
@@ -26,6 +29,12 @@ class ReturnedMoneyTest extends PayingTest {
 
     @Inject
     PaymentAlerts alerts;
+
+    @Inject
+    Payments payments;
+
+    @Inject
+    Reversals reversals;
 
     private Org org;
     private String card;
@@ -206,15 +215,187 @@ class ReturnedMoneyTest extends PayingTest {
         String voided = issue(org, 5000);
         stripe.beforeAnsweringConfirmations(() -> staff(org, "/invoices/" + voided + "/actions/void", NOTE));
         worker.round();
-        String credit = transactions.tenant(org.id(), () -> sql.one("select id from credit", row -> row.getString(1)));
-        staff(org, "/credits/" + credit + "/actions/refund", "{\"amount\":5000,\"note\":\"Sent\"}")
-                .expect(200);
+        refundCreditAsEarlierReleasesDid(5000);
         transferred = -5000;
 
         stripe.updateDispute(stripe.dispute(card), "lost", false);
         learn(Hooks.IN_ORDER);
 
         assertThat(balance(LedgerAccount.RECEIVABLE)).isEqualTo(5000);
+    }
+
+    @Test
+    void creditThatCanGoBackToTheCardIsRefundedOnlyAtStripe() {
+        transfer(2900);
+        assertThat(refundCredit(2900).expect(409).toString()).contains("Refund 29.00 USD of pi_");
+        assertThat(creditBalance(org)).isEqualTo(2900);
+
+        stripe.refundInDashboard(card, 2900, "succeeded");
+        learn(Hooks.IN_ORDER);
+        refundCredit(2900).expect(400);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aCreditThatStaffBookedAsRefundedAndPaidOutAtStripeIsBookedOnce(Hooks hooks) {
+        transfer(1000);
+        refundCreditAsEarlierReleasesDid(1000);
+        stripe.refundInDashboard(card, 300, "succeeded");
+        stripe.refundInDashboard(card, 1000, "succeeded");
+        learn(hooks);
+        assertThat(refunded()).isEqualTo(300);
+
+        stripe.refundInDashboard(card, 1000, "succeeded");
+        learn(hooks);
+        assertThat(refunded()).isEqualTo(1300);
+    }
+
+    @Test
+    void aFailedRefundThatStaffBookAndRepeatAtStripeIsBookedOnce() {
+        refund(2900).expect(200);
+        worker.round();
+        stripe.bounceRefunds(card);
+        learn(Hooks.IN_ORDER);
+
+        refundCredit(2900).expect(200);
+        stripe.refundInDashboard(card, 2900, "succeeded");
+        learn(Hooks.IN_ORDER);
+
+        assertThat(balance(LedgerAccount.RECEIVABLE)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCreditNoteThatIsPaidOutAtStripeIsBookedOnce(boolean staffFirst) {
+        issue(org, -1234);
+        if (staffFirst) {
+            refundCredit(1234).expect(200);
+        }
+        stripe.refundInDashboard(card, 1234, "succeeded");
+        learn(Hooks.IN_ORDER);
+
+        assertThat(creditBalance(org)).isZero();
+        assertThat(refunded()).isZero();
+        refund(2900).expect(409);
+    }
+
+    @Test
+    void anInvoiceThatWasPaidBothWaysIsRefundedToTheCardFirst() {
+        invoice = issue(org, 3000);
+        transfer(1000);
+        clock.advance(Duration.ofMinutes(1));
+        worker.round();
+
+        refund(1000).expect(200);
+        stripe.refundInDashboard(card, 1000, "succeeded");
+        learn(Hooks.IN_ORDER);
+
+        assertThat(refunded()).isEqualTo(1000);
+    }
+
+    @Test
+    void staffCannotRecordACardPaymentAsATransfer() {
+        String charge = transactions.tenant(org.id(), () -> sql.one("select reference from payment", Sql.TEXT));
+
+        staff(
+                        org,
+                        "/invoices/" + invoice + "/actions/mark-paid",
+                        "{\"amount\":2900,\"reference\":\"Stripe " + charge + "\"}")
+                .expect(409);
+        staff(org, "/credits", "{\"amount\":2900,\"prepaid\":true,\"reason\":\"" + charge + "\"}")
+                .expect(409);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLostDisputeOfAChargeThatWasReturnedIsBilledAndALateWinPaysThat(Hooks hooks) {
+        chargeWithoutInvoice();
+        returnIt();
+        String dispute = stripe.dispute(card);
+        stripe.updateDispute(dispute, "lost", false);
+        learn(hooks);
+        pass(Duration.ofDays(3));
+
+        theBooksFollowTheMoney();
+        assertThat(balance(LedgerAccount.RECEIVABLE)).isEqualTo(1500);
+        assertThat(stripe.charged(card)).containsExactly(2900L, 1500L);
+        assertThat(ownAlerts()).isEmpty();
+
+        stripe.updateDispute(dispute, "won", false);
+        learn(hooks);
+        assertThat(balance(LedgerAccount.RECEIVABLE)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1500, 600})
+    void whatTheBankTookOfAChargeWithoutAnInvoiceIsNotRefundedToo(long disputed) {
+        chargeWithoutInvoice();
+        stripe.updateDispute(stripe.dispute(card, disputed), "lost", false);
+        learn(Hooks.IN_ORDER);
+        returnIt();
+
+        assertThat(stripe.kept(card)).isEqualTo(2900);
+        assertThat(balance(LedgerAccount.RECEIVABLE)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aChargeWhoseReturnFailedLeavesItsCreditWithTheMoney(boolean byDispute) {
+        chargeWithoutInvoice();
+        returnIt();
+        stripe.bounceRefunds(card);
+        learn(Hooks.IN_ORDER);
+        assertThat(creditBalance(org)).isEqualTo(1500);
+
+        if (byDispute) {
+            stripe.updateDispute(stripe.dispute(card), "lost", false);
+        } else {
+            stripe.refundInDashboard(card, 1500, "succeeded");
+        }
+        learn(Hooks.IN_ORDER);
+
+        assertThat(creditBalance(org)).isZero();
+        assertThat(balance(LedgerAccount.RECEIVABLE)).isZero();
+    }
+
+    @Test
+    void theLedgerShowsAChargeWithoutAnInvoiceAndItsRefund() {
+        chargeWithoutInvoice();
+        stripe.refundInDashboard(card, 500, "succeeded");
+        learn(Hooks.IN_ORDER);
+        returnIt();
+
+        assertThat(stripe.refunded(card)).containsExactly(500L, 1000L);
+        assertThat(transactions.tenant(
+                        org.id(), () -> sql.list("select amount from ledger_entry where account = 'CASH'", Sql.LONG)))
+                .containsExactlyInAnyOrder(2900L, 1500L, -1500L);
+    }
+
+    private void chargeWithoutInvoice() {
+        assertThat(payments.chargeUpfront(org.id(), "developer", 1500, "Upgrade"))
+                .isInstanceOf(UpfrontCharge.Paid.class);
+    }
+
+    private void returnIt() {
+        pass(Attempts.APPLY_WITHIN);
+        worker.round();
+    }
+
+    private String credit() {
+        return transactions.tenant(org.id(), () -> sql.one("select id from credit", Sql.TEXT));
+    }
+
+    private Answer refundCredit(long amount) {
+        return staff(org, "/credits/" + credit() + "/actions/refund", "{\"amount\":" + amount + ",\"note\":\"Sent\"}");
+    }
+
+    /** They did not ask whether the money had come by card. */
+    private void refundCreditAsEarlierReleasesDid(long amount) {
+        String credit = credit();
+        transactions.change(org.id(), () -> {
+            reversals.refundCredit(org.id(), credit, amount, "Sent");
+            return null;
+        });
     }
 
     private void learn(Hooks hooks) {
