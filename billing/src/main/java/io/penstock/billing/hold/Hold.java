@@ -1,5 +1,6 @@
 package io.penstock.billing.hold;
 
+import io.penstock.billing.store.Transactions;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -9,23 +10,36 @@ import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
- * Holds billing after a restore, until staff release it. Billing notices a restore by itself: the database is not the one
- * on which it last ran. Methods run in the caller's transaction.
+ * Keeps billing from repeating what its database has forgotten. Methods run in the caller's transaction.
+ *
+ * <p>A restored dump and a recovery to a point in time show in the database, and hold billing until staff release it. A
+ * snapshot of the disk looks like a restart, and a standby that lagged looks like any failover. After every start of the
+ * server, numbers therefore begin a new series, and the card provider is asked for charges that billing lacks.
  */
 @ApplicationScoped
 public class Hold {
     private static final Logger LOG = Logger.getLogger(Hold.class);
 
-    /** A failover changes the timeline too, but billing has written to that database until shortly before. */
+    /** A failover changes the timeline too, but a standby was already running when billing last wrote. */
     private static final String RESTORED = """
-            (identity <> database_identity() or (timeline <> database_timeline() and seen_at < now() - interval '5 minutes'))
+            (identity <> database_identity() or (timeline <> database_timeline() and seen_at < pg_postmaster_start_time()))
             """;
 
     private static final String STATE = "case when " + RESTORED + " then 'HELD' else state end";
 
+    /** No charge that a backup lacks is older than its newest one. The day covers charges that were under way. */
+    private static final String OLDEST_LOST_CHARGE = """
+            greatest('epoch', least(seen_at, coalesce(
+              (select max(created_at) from payment where kind <> 'BANK_TRANSFER'), 'epoch')) - interval '1 day')
+            """;
+
+    private static final String NEW_SERIES = "to_char(clock_timestamp() at time zone 'UTC', 'YYMMDDHH24MISS')";
+
+    private final Transactions transactions;
     private final Sql sql;
 
-    Hold(Sql sql) {
+    Hold(Transactions transactions, Sql sql) {
+        this.transactions = transactions;
         this.sql = sql;
     }
 
@@ -43,7 +57,7 @@ public class Hold {
      * The hold as the API shows it.
      *
      * @param problem why the release has not ended yet, or null
-     * @param unplacedCharges the card charges that the last release found for organisations that billing does not have
+     * @param unplacedCharges the card charges that billing last found for organisations that billing does not have
      */
     public record View(State state, Instant heldAt, Instant releasedAt, String problem, List<String> unplacedCharges) {}
 
@@ -78,6 +92,7 @@ public class Hold {
         if (isHeld()) {
             throw refusal();
         }
+        transactions.acrossTenants(this::noticeStart);
         return sql.one("select coalesce(series || '-', '') from billing_hold", Sql.TEXT);
     }
 
@@ -88,18 +103,51 @@ public class Hold {
 
     /** Stores a restore that has been noticed, and that billing has run on this database. Needs a worker's transaction. */
     public void notice() {
-        // No charge that the backup lacks is older than its newest one. The day covers charges that were under way.
-        int restored = sql.update("""
+        hold(RESTORED, null);
+        noticeStart();
+        sql.update("update billing_hold set timeline = database_timeline(), seen_at = now()");
+    }
+
+    private int noticeStart() {
+        return sql.update("update billing_hold set started_at = pg_postmaster_start_time(), series = " + NEW_SERIES
+                + ", unchecked_since = least(unchecked_since, " + OLDEST_LOST_CHARGE + ")"
+                + " where started_at <> pg_postmaster_start_time()");
+    }
+
+    /** Holds billing because the provider has a charge of this time that billing lacks. Needs a worker's transaction. */
+    public void chargeIsLost(Instant createdAt) {
+        hold("state = 'RUNNING'", createdAt);
+    }
+
+    private void hold(String condition, Instant lostCharge) {
+        int held = sql.update("""
                 update billing_hold set state = 'HELD', held_at = now(), problem = null, unplaced = '{}',
                   identity = database_identity(), timeline = database_timeline(),
-                  charges_since = least(charges_since, greatest('epoch', least(seen_at, coalesce(
-                    (select max(created_at) from payment where kind <> 'BANK_TRANSFER'), 'epoch')) - interval '1 day'))
-                where
-                """ + RESTORED);
-        if (restored > 0) {
+                  charges_since = least(charges_since, unchecked_since, ?::timestamptz - interval '1 day',
+                """ + OLDEST_LOST_CHARGE + ") where " + condition, lostCharge);
+        if (held > 0) {
             LOG.error("The database was restored. Billing issues, charges and duns nothing until staff release it.");
         }
-        sql.update("update billing_hold set timeline = database_timeline(), seen_at = now()");
+    }
+
+    /** Present if the server was started and nobody has looked for lost charges since. Needs a worker's transaction. */
+    public Optional<Instant> uncheckedSince() {
+        noticeStart();
+        return sql.first("select unchecked_since from billing_hold", row -> Sql.instant(row, 1));
+    }
+
+    /** Records that no organisation has lost a charge since then. Needs a worker's transaction. */
+    public void checked(Instant since, List<String> unplaced) {
+        sql.update("update billing_hold set unchecked_since = null where unchecked_since = ?", since);
+        sql.update("""
+                update billing_hold set unplaced = array(select distinct unnest(unplaced || ?1::text[])), unplaced_at = now()
+                where not unplaced @> ?1::text[]
+                """, unplaced);
+    }
+
+    /** The view's {@code unplacedCharges}, if they were found after this time. */
+    public List<String> unplacedAfter(Instant time) {
+        return sql.list("select unnest(unplaced) from billing_hold where unplaced_at > ?", Sql.TEXT, time);
     }
 
     /** Empty if the payments have all of the provider's charges. */
@@ -118,17 +166,16 @@ public class Hold {
     }
 
     public void chargesCompared(List<String> unplaced) {
-        sql.update(
-                "update billing_hold set charges_since = null, problem = null, unplaced = ?::text[] where charges_since is not null",
-                unplaced);
+        sql.update("""
+                update billing_hold set charges_since = null, unchecked_since = null, problem = null, unplaced = ?::text[],
+                  unplaced_at = now()
+                where charges_since is not null
+                """, unplaced);
     }
 
     /** Nobody knows which numbers were given out after the backup, so the time of the release starts a new series. */
     public void endRelease() {
-        sql.update("""
-                update billing_hold set state = 'RUNNING', released_at = now(), problem = null,
-                  series = to_char(now() at time zone 'UTC', 'YYMMDDHH24MI')
-                where state = 'RELEASING'
-                """);
+        sql.update("update billing_hold set state = 'RUNNING', released_at = now(), problem = null, series = "
+                + NEW_SERIES + " where state = 'RELEASING'");
     }
 }

@@ -5,6 +5,7 @@ import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.payment.provider.Charge;
 import io.penstock.billing.payment.provider.ChargeResult;
 import io.penstock.billing.payment.provider.ChargeResult.Failure;
+import io.penstock.billing.payment.provider.ProviderException;
 import io.penstock.billing.store.Ids;
 import io.penstock.billing.store.Transactions;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -41,6 +42,8 @@ class Attempts {
     private final Invoices invoices;
     private final CardCollections collections;
     private final PaymentMails mails;
+    private final ChargeWitness witness;
+    private final Cards cards;
 
     private record Step(Payment payment, Charge charge) {}
 
@@ -51,7 +54,9 @@ class Attempts {
             Providers providers,
             Invoices invoices,
             CardCollections collections,
-            PaymentMails mails) {
+            PaymentMails mails,
+            ChargeWitness witness,
+            Cards cards) {
         this.transactions = transactions;
         this.entities = entities;
         this.clock = clock;
@@ -59,6 +64,8 @@ class Attempts {
         this.invoices = invoices;
         this.collections = collections;
         this.mails = mails;
+        this.witness = witness;
+        this.cards = cards;
     }
 
     /** Stores a new payment. {@code card} is null for a bank transfer. */
@@ -109,7 +116,7 @@ class Attempts {
             if (step.charge() == null) {
                 return step.payment();
             }
-            ChargeResult result = providers.of(step.payment().kind).advance(step.charge());
+            ChargeResult result = ask(step);
             Payment payment = transactions.change(orgId, () -> {
                 Payment current = entities.find(Payment.class, paymentId);
                 // Another process may have moved the payment on during the call.
@@ -126,6 +133,25 @@ class Attempts {
             if (!again) {
                 return payment;
             }
+        }
+    }
+
+    private ChargeResult ask(Step step) {
+        Charge charge = step.charge();
+        String orgId = step.payment().orgId;
+        ChargeResult cancelled = new ChargeResult.Failed(Failure.CANCELLED, "cancelled");
+        try {
+            if (charge.reference() == null && !charge.cancel() && !witness.allowsCharging(orgId, charge.customer())) {
+                return cancelled;
+            }
+            ChargeResult result = providers.of(step.payment().kind).advance(charge);
+            if (result instanceof ChargeResult.Failed failed && failed.code().equals(ChargeResult.CARD_REMOVED)) {
+                cards.readCard(orgId, charge.card());
+                return cancelled;
+            }
+            return result;
+        } catch (ProviderException failed) {
+            return new ChargeResult.Unknown(failed.getMessage());
         }
     }
 

@@ -14,6 +14,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.jboss.logging.Logger;
@@ -203,7 +204,7 @@ class Cards {
 
     /** Takes over what the card's issuer or the operator changed at the provider. */
     void readCard(String orgId, String cardId) {
-        Optional<Card> card = providers.cards().readCard(cardId);
+        Optional<Card> card = providers.cards().readCard(cardId).or(() -> successor(orgId));
         transactions.change(orgId, () -> {
             CardHolder holder = entities.find(CardHolder.class, orgId);
             if (!cardId.equals(holder.cardId)) {
@@ -218,6 +219,17 @@ class Cards {
             }
             return null;
         });
+    }
+
+    /** The card that was entered in place of a removed one. Billing lacks it if its database has gone back since. */
+    private Optional<Card> successor(String orgId) {
+        String customer = transactions.tenant(orgId, () -> entities.find(CardHolder.class, orgId).providerCustomer);
+        // This list comes first, so that a card whose removal ends meanwhile is not taken.
+        List<String> obsolete = transactions.tenant(
+                orgId, () -> sql.list("select card_id from card_removal where org_id = ?", Sql.TEXT, orgId));
+        return providers.cards().cardsOf(customer).reversed().stream()
+                .filter(card -> !obsolete.contains(card.id()))
+                .findFirst();
     }
 
     /** Returns the organisation to bank transfer. */

@@ -4,7 +4,6 @@ import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.invoice.InvoiceIssued;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
-import io.penstock.billing.money.Money;
 import io.penstock.billing.payment.provider.CardProvider.Charged;
 import io.penstock.billing.payment.provider.Charge;
 import io.penstock.billing.payment.provider.ChargeResult;
@@ -37,6 +36,7 @@ public class LostCharges {
     private final Providers providers;
     private final Attempts attempts;
     private final Invoices invoices;
+    private final ChargeWitness witness;
 
     LostCharges(
             Transactions transactions,
@@ -45,7 +45,8 @@ public class LostCharges {
             BillingClock clock,
             Providers providers,
             Attempts attempts,
-            Invoices invoices) {
+            Invoices invoices,
+            ChargeWitness witness) {
         this.transactions = transactions;
         this.entities = entities;
         this.sql = sql;
@@ -53,6 +54,7 @@ public class LostCharges {
         this.providers = providers;
         this.attempts = attempts;
         this.invoices = invoices;
+        this.witness = witness;
     }
 
     /**
@@ -71,11 +73,11 @@ public class LostCharges {
             if (transactions.worker(() -> isKnown(charge))) {
                 continue;
             }
-            Optional<String> orgId = organisationOf(charge);
+            Optional<String> orgId = witness.organisationOf(charge);
             if (orgId.isPresent() && (found.succeeded() || succeedsBeforeItIsCancelled(charge))) {
                 transactions.change(orgId.get(), () -> book(orgId.get(), found));
             } else if (orgId.isEmpty() && found.succeeded()) {
-                unplaced.add(charge.reference() + ": " + Money.format(charge.amount(), charge.currency()));
+                unplaced.add(ChargeWitness.describe(charge));
             }
         }
         return Optional.of(unplaced);
@@ -83,18 +85,6 @@ public class LostCharges {
 
     private boolean isKnown(Charge charge) {
         return sql.exists("select from payment where reference = ? and kind <> 'BANK_TRANSFER'", charge.reference());
-    }
-
-    private Optional<String> organisationOf(Charge charge) {
-        return Optional.ofNullable(charge.customer())
-                .flatMap(customer -> transactions
-                        .worker(() -> sql.first(
-                                "select org_id from card_holder where provider_customer = ?", Sql.TEXT, customer))
-                        .or(() -> providers
-                                .cards()
-                                .organisationOf(customer)
-                                .filter(orgId -> transactions.worker(
-                                        () -> sql.exists("select from customer where org_id = ?", orgId)))));
     }
 
     private boolean succeedsBeforeItIsCancelled(Charge charge) {
@@ -132,6 +122,7 @@ public class LostCharges {
                         Payments.FOR_INVOICE,
                         charge.description(),
                         charge.currency())
+                .or(() -> reissued(orgId, found))
                 .orElse(null);
         Payment payment = new Payment();
         payment.id = Ids.next("pay");
@@ -149,6 +140,18 @@ public class LostCharges {
         payment.cancelAt = found.createdAt();
         entities.persist(payment);
         return payment;
+    }
+
+    /** Billing may have issued the lost invoice again before it learnt of the restore. */
+    private Optional<String> reissued(String orgId, Charged found) {
+        Charge charge = found.charge();
+        if (!charge.description().startsWith(Payments.FOR_INVOICE)) {
+            return Optional.empty();
+        }
+        return sql.first("""
+                select id from invoice where org_id = ? and status = 'OPEN' and currency = ? and issued_at >= ?
+                order by amount_due = ? desc, position limit 1
+                """, Sql.TEXT, orgId, charge.currency(), found.createdAt(), charge.amount());
     }
 
     /** Runs after the other observers, because it may settle the invoice that they are told about. */

@@ -8,6 +8,9 @@
  * metadata before it is made. Webhooks are verified and stored in {@code webhook_inbox}; only the object's id is taken
  * from them.
  *
+ * <p>Before the first call, {@code ChargeWitness} lists the customer's PaymentIntents. One that billing lacks shows that the
+ * database has gone back, and holds billing.
+ *
  * <p>An event about a refund or a dispute makes billing read all refunds and disputes of that charge and book the
  * difference. {@code ProviderPoll} queues the same event for each one that the books lack.
  *

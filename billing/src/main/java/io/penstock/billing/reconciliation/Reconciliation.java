@@ -90,14 +90,10 @@ public class Reconciliation {
     }
 
     private List<String> afterARestore() {
-        Hold.View view = hold.view();
-        if (view.state() != Hold.State.RUNNING) {
+        if (hold.isHeld()) {
             return List.of("Billing is held after a restore");
         }
-        boolean recent = view.releasedAt() != null
-                && view.releasedAt().isAfter(Instant.now().minus(UNPLACED_SHOWN_FOR));
-        return view.unplacedCharges().stream()
-                .filter(_ -> recent)
+        return hold.unplacedAfter(Instant.now().minus(UNPLACED_SHOWN_FOR)).stream()
                 .map(charge -> charge + " was charged to an organisation that the backup lacks; refund it at Stripe")
                 .toList();
     }

@@ -5,6 +5,7 @@ import io.penstock.billing.dunning.Dunning;
 import io.penstock.billing.hold.Hold;
 import io.penstock.billing.mail.Notices;
 import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.payment.ChargeWitness;
 import io.penstock.billing.payment.LostCharges;
 import io.penstock.billing.payment.provider.ProviderException;
 import io.penstock.billing.store.Transactions;
@@ -17,7 +18,10 @@ import java.time.Instant;
 import java.util.List;
 import org.jboss.logging.Logger;
 
-/** Ends the {@link Hold} once staff have asked for it. It can be killed anywhere, and can run in two processes at once. */
+/**
+ * Looks for a restore, and ends the {@link Hold} once staff have asked for it. It can be killed anywhere, and can run in
+ * two processes at once.
+ */
 @ApplicationScoped
 public class Release {
     private static final Logger LOG = Logger.getLogger(Release.class);
@@ -30,6 +34,7 @@ public class Release {
     private final BillingClock clock;
     private final Hold hold;
     private final LostCharges charges;
+    private final ChargeWitness witness;
     private final Dunning dunning;
     private final Notices notices;
 
@@ -39,6 +44,7 @@ public class Release {
             BillingClock clock,
             Hold hold,
             LostCharges charges,
+            ChargeWitness witness,
             Dunning dunning,
             Notices notices) {
         this.transactions = transactions;
@@ -46,6 +52,7 @@ public class Release {
         this.clock = clock;
         this.hold = hold;
         this.charges = charges;
+        this.witness = witness;
         this.dunning = dunning;
         this.notices = notices;
     }
@@ -64,6 +71,11 @@ public class Release {
             explainLostDocuments(view.heldAt());
             change(hold::endRelease);
             LOG.info("Billing is released.");
+        }
+        try {
+            witness.checkAfterAStart();
+        } catch (ProviderException failed) {
+            LOG.warnf("the card provider's charges could not be compared: %s", failed.getMessage());
         }
     }
 

@@ -236,19 +236,19 @@ class ChargeTest extends PayingTest {
         worker.round();
         assertThat(stripe.charged(card)).containsExactly(2000L);
 
-        refund(invoice, 1500, "a").expect(200);
+        refund(invoice, 2600, "a").expect(200);
         stripe.faults(request -> request.equals("POST /v1/refunds") ? Fault.LOST_ANSWER : Fault.NONE);
         worker.round();
         stripe.reset();
         stripe.forgetKeys();
         pass(Duration.ofHours(25));
-        assertThat(stripe.refunded(card)).containsExactly(600L);
+        assertThat(stripe.refunded(card)).containsExactly(2000L);
         assertThat(ownAlerts()).isEmpty();
 
         stripe.bounceRefunds(card);
         deliver(stripe.takeWebhooks(card));
         worker.round();
-        assertThat(ownAlerts()).singleElement().asString().contains("6.00 USD was not refunded");
+        assertThat(ownAlerts()).singleElement().asString().contains("20.00 USD was not refunded");
     }
 
     @Test
@@ -346,7 +346,7 @@ class ChargeTest extends PayingTest {
         refund(invoice, 2000, "b").expect(200);
         worker.round();
 
-        assertThat(stripe.refunded(card)).containsExactly(2000L);
+        assertThat(stripe.refunded(card)).containsExactlyInAnyOrder(900L, 1100L);
         assertThat(ownAlerts()).isEmpty();
     }
 

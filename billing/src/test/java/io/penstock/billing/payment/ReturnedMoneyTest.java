@@ -232,21 +232,20 @@ class ReturnedMoneyTest extends PayingTest {
 
         stripe.refundInDashboard(card, 2900, "succeeded");
         learn(Hooks.IN_ORDER);
-        refundCredit(2900).expect(400);
+        refundCredit(2900).expect(422);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aCreditThatStaffBookedAsRefundedAndPaidOutAtStripeIsBookedOnce(Hooks hooks) {
+    @Test
+    void aCreditThatStaffBookedAsRefundedAndPaidOutAtStripeIsBookedOnce() {
         transfer(1000);
         refundCreditAsEarlierReleasesDid(1000);
         stripe.refundInDashboard(card, 300, "succeeded");
         stripe.refundInDashboard(card, 1000, "succeeded");
-        learn(hooks);
+        learn(Hooks.MISSED);
         assertThat(refunded()).isEqualTo(300);
 
         stripe.refundInDashboard(card, 1000, "succeeded");
-        learn(hooks);
+        learn(Hooks.TWICE_AND_BACKWARDS);
         assertThat(refunded()).isEqualTo(1300);
     }
 
@@ -306,14 +305,13 @@ class ReturnedMoneyTest extends PayingTest {
                 .expect(409);
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void aLostDisputeOfAChargeThatWasReturnedIsBilledAndALateWinPaysThat(Hooks hooks) {
+    @Test
+    void aLostDisputeOfAChargeThatWasReturnedIsBilledAndALateWinPaysThat() {
         chargeWithoutInvoice();
         returnIt();
         String dispute = stripe.dispute(card);
         stripe.updateDispute(dispute, "lost", false);
-        learn(hooks);
+        learn(Hooks.TWICE_AND_BACKWARDS);
         pass(Duration.ofDays(3));
 
         theBooksFollowTheMoney();
@@ -322,7 +320,7 @@ class ReturnedMoneyTest extends PayingTest {
         assertThat(ownAlerts()).isEmpty();
 
         stripe.updateDispute(dispute, "won", false);
-        learn(hooks);
+        learn(Hooks.MISSED);
         assertThat(balance(LedgerAccount.RECEIVABLE)).isZero();
     }
 

@@ -59,9 +59,9 @@ class RestoreTest extends PayingTest {
 
     @AfterEach
     void leaveBillingRunning() throws SQLException {
-        asSuperuser(
-                "drop schema if exists copy cascade; update billing_hold set state = 'RUNNING', series = null,"
-                        + " charges_since = null, unplaced = '{}', identity = database_identity(), timeline = database_timeline()");
+        asSuperuser("drop schema if exists copy cascade; update billing_hold set state = 'RUNNING', series = null,"
+                + " charges_since = null, unchecked_since = null, unplaced = '{}', identity = database_identity(), timeline = database_timeline(),"
+                + " started_at = pg_postmaster_start_time()");
     }
 
     @Test
@@ -186,10 +186,10 @@ class RestoreTest extends PayingTest {
 
     @Test
     void aDumpAndAPointInTimeAreNoticedButNotAFailoverOrALongStop() throws SQLException {
-        assertThat(stateAfter("timeline = 'earlier', seen_at = now() - interval '30 seconds'"))
+        assertThat(stateAfter("timeline = 'earlier', seen_at = pg_postmaster_start_time() + interval '1 second'"))
                 .isEqualTo("running");
         assertThat(stateAfter("seen_at = now() - interval '30 days'")).isEqualTo("running");
-        assertThat(stateAfter("timeline = 'earlier', seen_at = now() - interval '1 hour'"))
+        assertThat(stateAfter("timeline = 'earlier', seen_at = pg_postmaster_start_time() - interval '1 second'"))
                 .isEqualTo("held");
         releaseBilling();
 
@@ -200,6 +200,134 @@ class RestoreTest extends PayingTest {
                 .matches("\\d+/\\d+\\S* 00000001");
         assertThat(stateAfter("identity = regexp_replace(identity, '/\\d+', '/1')"))
                 .isEqualTo("held");
+    }
+
+    @Test
+    void aSnapshotIsFoundBeforeACardIsChargedAgain() throws SQLException {
+        String invoice = issue(org, 2900);
+        backUp();
+        worker.round();
+
+        goBack();
+        pass(Duration.ofMinutes(5));
+        assertThat(hold().get("state").asText()).isEqualTo("held");
+        releaseBilling();
+        pass(Duration.ofHours(2));
+
+        assertThat(status(org, invoice)).isEqualTo("paid");
+        assertThat(stripe.charged(card)).containsExactly(2900L);
+        assertThat(cash()).isEqualTo(2900);
+    }
+
+    @Test
+    void anInvoiceThatIsIssuedAgainOnASnapshotGetsANewNumberAndTheEarlierCharge() throws SQLException {
+        backUp();
+        issue(org, 2900);
+        worker.round();
+        List<String> given = numbers();
+
+        goBack();
+        restartServer();
+        String again = issue(org, 2900);
+        worker.round();
+        releaseBilling();
+        pass(Duration.ofDays(8));
+
+        assertThat(numbers()).singleElement().isNotIn(given);
+        assertThat(status(org, again)).isEqualTo("paid");
+        assertThat(stripe.charged(card)).containsExactly(2900L);
+        assertThat(cash()).isEqualTo(stripe.kept(card)).isEqualTo(2900);
+    }
+
+    @Test
+    void anUpgradeThatIsRepeatedOnASnapshotUsesTheEarlierCharge() throws SQLException {
+        backUp();
+        upgrade(200);
+
+        goBack();
+        upgrade(402);
+        releaseBilling();
+        upgrade(200);
+        pass(Duration.ofHours(2));
+
+        assertThat(stripe.charged(card)).containsExactly(2900L);
+    }
+
+    @Test
+    void aSnapshotFromBeforeTheFirstCardIsFoundWithoutACharge() throws SQLException {
+        org = payingOrg();
+        String invoice = issue(org, 2900);
+        backUp();
+        addCard(org);
+        worker.round();
+
+        goBack();
+        restartServer();
+        release.round();
+        assertThat(hold().get("state").asText()).isEqualTo("held");
+        releaseBilling();
+
+        assertThat(status(org, invoice)).isEqualTo("paid");
+    }
+
+    @Test
+    void aRestartThatLostNothingHoldsNothingAndKeepsCounting() throws SQLException {
+        issue(org, 1000);
+        worker.round();
+
+        restartServer();
+        issue(org, 2000);
+        worker.round();
+        release.round();
+        issue(org, 3000);
+
+        assertThat(hold().get("state").asText()).isEqualTo("running");
+        assertThat(stripe.charged(card)).containsExactly(1000L, 2000L);
+        List<String> numbers = numbers();
+        long first = Long.parseLong(numbers.getLast().substring("INV-".length()));
+        assertThat(numbers.get(1)).matches("INV-\\d{12}-%06d".formatted(first + 1));
+        assertThat(numbers.getFirst()).isEqualTo(numbers.get(1).replaceAll("\\d+$", "%06d".formatted(first + 2)));
+    }
+
+    @Test
+    void aCardThatWasReplacedSinceTheBackupIsFollowedToItsSuccessor() throws SQLException {
+        backUp();
+        String successor = addCardInPlaceOfTheOld();
+
+        restore();
+        releaseBilling();
+        String invoice = issue(org, 2900);
+        worker.round();
+        pass(Duration.ofMinutes(5));
+
+        assertThat(status(org, invoice)).isEqualTo("paid");
+        assertThat(stripe.charged(successor)).containsExactly(2900L);
+    }
+
+    @Test
+    void aCardThatWasRemovedSinceTheBackupLeavesTheBankTransfer() throws SQLException {
+        backUp();
+        api().delete(org.path("/payment-method"));
+        worker.round();
+
+        restore();
+        releaseBilling();
+        issue(org, 2900);
+        worker.round();
+
+        assertThat(paymentMethod(org).get("method").asText()).isEqualTo("bank_transfer");
+    }
+
+    private String addCardInPlaceOfTheOld() {
+        String successor = addCard(org);
+        worker.round();
+        assertThat(stripe.attached(card)).isFalse();
+        return successor;
+    }
+
+    /** The tests share one server, so this changes what billing remembers of its start. */
+    private static void restartServer() throws SQLException {
+        asSuperuser("update billing_hold set started_at = started_at - interval '1 second'");
     }
 
     private String stateAfter(String change) throws SQLException {
@@ -213,12 +341,17 @@ class RestoreTest extends PayingTest {
         asSuperuser(EACH_TABLE.replace("%s", "create table copy.%1$I as select %2$s from billing.%1$I"));
     }
 
-    /** The tables keep their ids here, so this sets the comment as penstock-admin does. */
-    private void restore() throws SQLException {
+    /** Nothing in the database shows this. */
+    private void goBack() throws SQLException {
         asSuperuser(
                 EACH_TABLE.replace(
                         "%s",
                         "delete from billing.%1$I; insert into billing.%1$I (%2$s) overriding system value select * from copy.%1$I"));
+    }
+
+    /** The tables keep their ids here, so this sets the comment as penstock-admin does. */
+    private void restore() throws SQLException {
+        goBack();
         asSuperuser("comment on table invoice_counter is '" + Ids.next("restore") + "'");
         assertThat(hold().get("state").asText()).isEqualTo("held");
     }

@@ -23,6 +23,9 @@ public interface CardProvider extends PaymentProvider {
     /** The card's present details, which its issuer may update; empty if it was removed at the provider. */
     Optional<Card> readCard(String cardId);
 
+    /** The cards that the provider keeps for a customer, oldest first; none if it does not have the customer. */
+    List<Card> cardsOf(String customer);
+
     void removeCard(String cardId);
 
     /** Reads a dispute from the provider. */
@@ -43,6 +46,9 @@ public interface CardProvider extends PaymentProvider {
 
     /** The charges that any billing made since then and that have taken money or still can, oldest first. */
     List<Charged> chargesSince(Instant since);
+
+    /** As {@link #chargesSince}, for one customer. */
+    List<Charged> chargesOf(String customer, Instant since);
 
     /** The organisation that the customer was created for; empty if the customer was deleted or is another product's. */
     Optional<String> organisationOf(String customer);

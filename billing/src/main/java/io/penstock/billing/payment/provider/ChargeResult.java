@@ -5,6 +5,9 @@ public sealed interface ChargeResult {
     /** The failure code for an amount below the provider's minimum, which depends on the day's exchange rate. */
     String TOO_SMALL = "amount_too_small";
 
+    /** The failure code for a card that the provider no longer keeps for the customer. */
+    String CARD_REMOVED = "card_removed";
+
     /** The provider knows the charge, and no money has moved. Store the reference before the next step. */
     record Prepared(String reference) implements ChargeResult {}
 

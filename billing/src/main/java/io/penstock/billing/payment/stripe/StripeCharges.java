@@ -95,6 +95,9 @@ final class StripeCharges {
             if (REFUSED_AMOUNTS.contains(code)) {
                 return new ChargeResult.Failed(Failure.SOFT_DECLINE, code);
             }
+            if (client.v1().paymentMethods().retrieve(charge.card()).getCustomer() == null) {
+                return new ChargeResult.Failed(Failure.CANCELLED, ChargeResult.CARD_REMOVED);
+            }
             // The request does not fit the operator's account, which says nothing about the card.
             throw e;
         }
@@ -162,8 +165,10 @@ final class StripeCharges {
         return new ChargeResult.Failed(hard ? Failure.HARD_DECLINE : Failure.SOFT_DECLINE, code);
     }
 
-    List<Charged> since(Instant since) throws StripeException {
+    /** {@code customer} is null for all of them. */
+    List<Charged> since(Instant since, String customer) throws StripeException {
         PaymentIntentListParams.Builder query = PaymentIntentListParams.builder()
+                .setCustomer(customer)
                 .setCreated(PaymentIntentListParams.Created.builder()
                         .setGte(since.getEpochSecond())
                         .build())

@@ -8,6 +8,7 @@ import com.stripe.model.PaymentMethod;
 import com.stripe.model.SetupIntent;
 import com.stripe.model.checkout.Session;
 import com.stripe.param.CustomerCreateParams;
+import com.stripe.param.PaymentMethodListParams;
 import com.stripe.param.checkout.SessionCreateParams;
 import com.stripe.param.checkout.SessionCreateParams.PaymentMethodOptions;
 import io.penstock.billing.payment.provider.CardProvider;
@@ -140,13 +141,31 @@ public final class StripeProvider implements CardProvider {
         if (method.getCustomer() == null || method.getCard() == null) {
             return Optional.empty();
         }
+        return Optional.of(card(method));
+    }
+
+    @Override
+    public List<Card> cardsOf(String customer) {
+        if (readCustomer(customer) != CustomerState.PRESENT) {
+            return List.of();
+        }
+        PaymentMethodListParams.Builder query = PaymentMethodListParams.builder()
+                .setCustomer(customer)
+                .setType(PaymentMethodListParams.Type.CARD)
+                .setLimit(Pages.SIZE);
+        List<PaymentMethod> methods = call(() -> Pages.all(after ->
+                client.v1().paymentMethods().list(query.setStartingAfter(after).build())));
+        return methods.stream().map(StripeProvider::card).toList();
+    }
+
+    private static Card card(PaymentMethod method) {
         PaymentMethod.Card card = method.getCard();
-        return Optional.of(new Card(
+        return new Card(
                 method.getId(),
                 card.getBrand(),
                 card.getLast4(),
                 Math.toIntExact(card.getExpMonth()),
-                Math.toIntExact(card.getExpYear())));
+                Math.toIntExact(card.getExpYear()));
     }
 
     @Override
@@ -195,7 +214,12 @@ public final class StripeProvider implements CardProvider {
 
     @Override
     public List<Charged> chargesSince(Instant since) {
-        return call(() -> charges.since(since));
+        return call(() -> charges.since(since, null));
+    }
+
+    @Override
+    public List<Charged> chargesOf(String customer, Instant since) {
+        return call(() -> charges.since(since, customer));
     }
 
     @Override

@@ -53,6 +53,7 @@ class StripeMockTest {
                         "GET /v1/checkout/sessions/cs",
                         "GET /v1/setup_intents/seti",
                         "GET /v1/payment_methods/pm",
+                        "GET /v1/payment_methods",
                         "POST /v1/payment_methods/pm/detach",
                         "POST /v1/payment_intents",
                         "GET /v1/payment_intents/pi",
@@ -118,6 +119,8 @@ class StripeMockTest {
             String charge = provider.readRefund(stripe.refundInDashboard(card, 100, "pending"))
                     .chargeReference();
             provider.chargesSince(Instant.EPOCH);
+            provider.chargesOf(customer, Instant.EPOCH);
+            provider.cardsOf(customer);
             provider.organisationOf(customer);
             provider.refundsOf(charge);
             provider.disputesOf(charge);

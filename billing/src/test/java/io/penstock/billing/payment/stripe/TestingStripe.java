@@ -343,6 +343,7 @@ public final class TestingStripe implements AutoCloseable {
                 yield ok(customer);
             }
             case "GET /v1/payment_intents" -> list("payment_intent", form);
+            case "GET /v1/payment_methods" -> list("payment_method", form);
             case "POST /v1/checkout/sessions" -> {
                 ObjectNode session = create("cs", "checkout.session")
                         .put("status", "open")
@@ -455,8 +456,9 @@ public final class TestingStripe implements AutoCloseable {
 
     /** Newest first, in pages that are small enough for tests to need several. */
     private Answer list(String kind, Map<String, String> form) {
-        List<ObjectNode> all = (form.containsKey("payment_intent")
-                        ? find(kind, "payment_intent", form.get("payment_intent"))
+        String filter = form.containsKey("customer") ? "customer" : "payment_intent";
+        List<ObjectNode> all = (form.containsKey(filter)
+                        ? find(kind, filter, form.get(filter))
                         : find(kind, "object", kind))
                 .reversed();
         int from = form.containsKey("starting_after") ? all.indexOf(objects.get(form.get("starting_after"))) + 1 : 0;
