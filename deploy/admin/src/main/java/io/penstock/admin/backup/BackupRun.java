@@ -80,13 +80,11 @@ final class BackupRun {
             Context.warnOfGaps(manifest, progress);
             databases.requireLock();
             prune(context.catalog(), overview.operator(), keep);
-            if (!manifest.missing().isEmpty()) {
+            if (!manifest.gaps().isEmpty()) {
                 throw new AdminException(
                         "backup " + backup.id() + " is incomplete. It has " + Context.summary(manifest));
             }
-            progress.say("Backup " + backup.id() + " is complete"
-                    + (manifest.doubts().isEmpty() ? "" : ", apart from the jobs named above") + ": "
-                    + Context.summary(manifest));
+            progress.say("Backup " + backup.id() + " is complete: " + Context.summary(manifest));
             return manifest;
         }
     }

@@ -112,13 +112,13 @@ public final class Catalog {
                     .manifest()
                     .map(manifest -> new Entry(
                             id,
-                            manifest.missing().isEmpty() ? State.COMPLETE : State.INCOMPLETE,
+                            manifest.gaps().isEmpty() ? State.COMPLETE : State.INCOMPLETE,
                             manifest.operator(),
                             manifest.streams().size(),
                             manifest.bytes(),
-                            manifest.missing().isEmpty()
+                            manifest.gaps().isEmpty()
                                     ? ""
-                                    : manifest.missing().size() + " missing"))
+                                    : manifest.gaps().size() + " missing"))
                     .orElseGet(() -> new Entry(id, State.UNFINISHED, header.operator(), 0, 0, ""));
         } catch (AdminException e) {
             return new Entry(id, State.UNREADABLE, null, 0, 0, e.getMessage());
