@@ -25,6 +25,8 @@ public class TestingUserDirectory implements UserDirectory, ProviderSessions {
 
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
+    private final Set<String> disabled = ConcurrentHashMap.newKeySet();
+    private final Set<String> unanswered = ConcurrentHashMap.newKeySet();
     private final Set<String> staff = ConcurrentHashMap.newKeySet();
     private final Map<String, DirectoryUser> byId = new ConcurrentHashMap<>();
     private final Map<String, String> passwords = new ConcurrentHashMap<>();
@@ -101,7 +103,28 @@ public class TestingUserDirectory implements UserDirectory, ProviderSessions {
 
     @Override
     public Standing standing(String sub, String sid, boolean claimsStaff) {
-        return new Open(setByAdministrator.getOrDefault(sub, Instant.EPOCH));
+        return isEnabled(sub) ? new Open(setByAdministrator.getOrDefault(sub, Instant.EPOCH)) : new Ended();
+    }
+
+    @Override
+    public boolean isEnabled(String sub) {
+        if (unanswered.contains(sub)) {
+            throw new IllegalStateException("the provider is away");
+        }
+        return !disabled.contains(sub);
+    }
+
+    public void disabledByAdministrator(String id) {
+        disabled.add(id);
+    }
+
+    public void enabledByAdministrator(String id) {
+        disabled.remove(id);
+    }
+
+    /** Questions about this user's standing fail from now on. */
+    public void goAwayFor(String id) {
+        unanswered.add(id);
     }
 
     /** As by the provider's administrator. Other changes have no date here, so the service must end sessions itself. */

@@ -32,6 +32,12 @@ class KeycloakSessions implements ProviderSessions {
         return open ? new Open(passwordSetAt(user)) : new Ended();
     }
 
+    @Override
+    @Timeout(10_000)
+    public boolean isEnabled(String sub) {
+        return isEnabled(clients.shared().realm(realmName), sub);
+    }
+
     /**
      * A search tells a deleted user from a proxy's 404. Keycloak can also show a user as disabled during a lockout, which
      * any stranger can cause with wrong passwords.

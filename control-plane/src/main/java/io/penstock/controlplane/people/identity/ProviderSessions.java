@@ -2,7 +2,7 @@ package io.penstock.controlplane.people.identity;
 
 import java.time.Instant;
 
-/** What the identity provider says about a session. Calls block and may fail with any runtime exception. */
+/** What the identity provider says about a session and its user. Calls block and may fail with any runtime exception. */
 public interface ProviderSessions {
     /** The provider's answer. */
     sealed interface Standing {}
@@ -15,4 +15,7 @@ public interface ProviderSessions {
 
     /** {@code staff} says whether the session claims the staff role. */
     Standing standing(String sub, String sid, boolean staff);
+
+    /** False for a user who is disabled or deleted. A lockout after wrong passwords does not count. */
+    boolean isEnabled(String sub);
 }

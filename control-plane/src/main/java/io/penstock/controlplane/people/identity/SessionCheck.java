@@ -18,7 +18,7 @@ import org.jboss.logging.Logger;
 @Singleton
 class SessionCheck {
     private static final Logger LOG = Logger.getLogger(SessionCheck.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final RoutingContext routing;
     private final Sessions sessions;

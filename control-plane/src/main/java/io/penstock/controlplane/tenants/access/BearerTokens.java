@@ -28,17 +28,22 @@ public class BearerTokens {
     private final EntityManager database;
     private final Sql sql;
     private final Clock clock;
+    private final Logins logins;
 
-    BearerTokens(Tenancy tenancy, ApiTokenRepository tokens, EntityManager database, Sql sql, Clock clock) {
+    BearerTokens(
+            Tenancy tenancy, ApiTokenRepository tokens, EntityManager database, Sql sql, Clock clock, Logins logins) {
         this.tenancy = tenancy;
         this.tokens = tokens;
         this.database = database;
         this.sql = sql;
         this.clock = clock;
+        this.logins = logins;
     }
 
     /** Where a call comes from. */
     public record Origin(String ip, String userAgent) {}
+
+    private record Admitted(Principal owner, ApiTokenEntity token, boolean loginDisabled) {}
 
     private static Optional<String> secret(String authorization) {
         Matcher bearer = BEARER.matcher(authorization.strip());
@@ -77,13 +82,22 @@ public class BearerTokens {
                                 ErrorCode.UNAUTHENTICATED,
                                 "This is not a whole API token: its checksum does not fit. Copy it again, from pst_ to the end."));
         Instant now = clock.instant();
-        return tenancy.bySecret(hash, () -> tokens.organizationOf(hash), org -> admit(hash, org, origin, now))
+        Admitted admitted = tenancy.bySecret(
+                        hash, () -> tokens.organizationOf(hash), org -> admit(hash, org, origin, now))
                 .orElseThrow(() -> ProblemException.of(
                         ErrorCode.UNAUTHENTICATED,
                         "There is no such API token. It may have been deleted with its owner."));
+        // This comes after the transaction, so that no connection waits for the identity provider.
+        if (admitted.token().personal() && logins.isDisabled(admitted.owner(), admitted.loginDisabled())) {
+            throw refused(
+                    ErrorCode.TOKEN_REVOKED,
+                    "The login of the token's owner is disabled or deleted. Contact support.",
+                    admitted.token());
+        }
+        return admitted.owner();
     }
 
-    private Principal admit(String hash, String org, Origin origin, Instant now) {
+    private Admitted admit(String hash, String org, Origin origin, Instant now) {
         ApiTokenRepository.Secret secret = tokens.secret(hash).orElseThrow(BearerTokens::revoked);
         ApiTokenEntity token = tokens.findById(secret.tokenId());
         switch (token.state(now)) {
@@ -102,28 +116,29 @@ public class BearerTokens {
                 && cidrs.stream().noneMatch(cidr -> Cidr.parse(cidr).contains(origin.ip()))) {
             throw refused(ErrorCode.IP_NOT_ALLOWED, "The token may not be used from " + origin.ip() + ".", token);
         }
-        Principal owner = token.personal() ? person(token, org) : machine(token);
+        Admitted admitted = token.personal() ? person(token, org) : new Admitted(machine(token), token, false);
         if (token.lastUsedAt == null || token.lastUsedAt.isBefore(now.minusSeconds(60))) {
             tokens.used(token.id, now, origin.ip(), origin.userAgent());
         }
-        return owner;
+        return admitted;
     }
 
-    private Principal person(ApiTokenEntity token, String org) {
+    private Admitted person(ApiTokenEntity token, String org) {
         return sql.first(
-                        "select u.sub, u.email, u.name, u.blocked_since from app_user u join membership m"
-                                + " on m.user_id = u.id where u.id = ?1 and m.org_id = ?2",
+                        "select u.sub, u.email, u.name, u.blocked_since, u.login_disabled from app_user u"
+                                + " join membership m on m.user_id = u.id where u.id = ?1 and m.org_id = ?2",
                         row -> {
                             if (Sql.instant(row, 4) != null) {
                                 throw Blocks.refusal();
                             }
-                            return new Principal(
+                            Principal owner = new Principal(
                                     Principal.Kind.USER,
                                     token.ownerId,
                                     row.getString(1),
                                     row.getString(2),
                                     row.getString(3),
                                     token.grant());
+                            return new Admitted(owner, token, row.getBoolean(5));
                         },
                         token.ownerId,
                         org)

@@ -68,6 +68,28 @@ public class MemberSecrets {
             where e.org_id = ?1 and e.action = 'invitation.created' and e.result = 'success' and i.state = 'pending'
             """;
 
+    /** Somebody who has left and joined again counts by the later invitation. */
+    private static final String JOINED = """
+            select distinct u.email from invitation i
+              join membership m on m.org_id = ?1 and m.user_id = i.accepted_by and m.created_at <= i.accepted_at
+              join app_user u on u.id = m.user_id
+            where i.org_id = ?1 and u.id <> ?2 and (i.inviter_id = ?2 or '/v1/invitations/' || i.id in (
+              select e.resource from audit_event e join periods p on p.resource = '/v1/tokens/' || e.token_id and p.times @> e.time
+              where e.org_id = ?1 and e.action = 'invitation.created' and e.result = 'success'))
+            order by 1
+            """;
+
+    private static final String WEBHOOKS = """
+            select c.name from notification_channel c
+              join (select distinct on (resource) resource, actor_id, token_id, time from audit_event
+                where org_id = ?1 and result = 'success'
+                  and action in ('notification_channel.created', 'notification_channel.secret_rotated')
+                order by resource, time desc) e on e.resource = '/v1/orgs/' || c.org_id || '/notification-channels/' || c.id
+              left join periods p on p.resource = '/v1/tokens/' || e.token_id
+            where c.org_id = ?1 and c.type = 'WEBHOOK' and (e.actor_id = ?2 or p.times @> e.time)
+            order by 1
+            """;
+
     private final Sql sql;
     private final Clock clock;
 
@@ -125,6 +147,16 @@ public class MemberSecrets {
         return any && !userId.startsWith("sa_")
                 ? sql.list(SHOWN + INVITED, Sql.TEXT, scope.orgId(), userId)
                 : List.of();
+    }
+
+    /** The addresses of the members whom the person invited, or a token while the person had it. */
+    List<String> invitedMembers(Scope scope, String userId) {
+        return sql.list(SHOWN + JOINED, Sql.TEXT, scope.orgId(), userId);
+    }
+
+    /** The names of the alert webhooks whose present signing secret went to the person, or to a token that they had. */
+    List<String> webhooks(Scope scope, String userId) {
+        return sql.list(SHOWN + WEBHOOKS, Sql.TEXT, scope.orgId(), userId);
     }
 
     List<MemberSecret> working(Scope scope, String userId) {

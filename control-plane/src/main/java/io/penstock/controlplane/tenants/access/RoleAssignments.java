@@ -32,6 +32,7 @@ public class RoleAssignments {
     private final Ids ids;
     private final Clock clock;
     private final StaleInvitations invitations;
+    private final LeftBehind leftBehind;
 
     RoleAssignments(
             RoleAssignmentRepository rows,
@@ -41,7 +42,8 @@ public class RoleAssignments {
             PrincipalNames names,
             Ids ids,
             Clock clock,
-            StaleInvitations invitations) {
+            StaleInvitations invitations,
+            LeftBehind leftBehind) {
         this.rows = rows;
         this.sql = sql;
         this.locator = locator;
@@ -50,6 +52,7 @@ public class RoleAssignments {
         this.ids = ids;
         this.clock = clock;
         this.invitations = invitations;
+        this.leftBehind = leftBehind;
     }
 
     /** Refuses with 403 unless the caller may give, or take, this role there. */
@@ -110,6 +113,7 @@ public class RoleAssignments {
         invitations.revoke(scope, principalId, Rights.NONE);
         if (ownerNeeded) {
             requireOwner(scope);
+            leftBehind.tellOwners(scope, principalId, Rights.NONE);
         }
     }
 
@@ -142,6 +146,7 @@ public class RoleAssignments {
         if (!former.stream()
                 .allMatch(row -> left.in(row.projectId).containsAll(row.role().permissions()))) {
             invitations.revoke(scope, principalId, left);
+            leftBehind.tellOwners(scope, principalId, left);
         }
     }
 

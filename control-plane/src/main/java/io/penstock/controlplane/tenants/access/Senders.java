@@ -17,10 +17,14 @@ import java.util.List;
 public class Senders {
     private final Sql sql;
     private final Owners owners;
+    private final Logins logins;
 
-    Senders(Sql sql, Owners owners) {
+    private record Login(Principal person, boolean notedDisabled) {}
+
+    Senders(Sql sql, Owners owners, Logins logins) {
         this.sql = sql;
         this.owners = owners;
+        this.logins = logins;
     }
 
     /** Refuses with 403 a caller who may not. */
@@ -43,7 +47,19 @@ public class Senders {
                         "select 1 from app_user where id = ?1 and blocked_since is not null"
                                 + " union all select 1 from service_account where id = ?1 and disabled",
                         row.inviterId)
-                || isBarred(row.orgId, row.inviterKind(), row.inviterId);
+                || isBarred(row.orgId, row.inviterKind(), row.inviterId)
+                || hasDisabledLogin(row.inviterId);
+    }
+
+    private boolean hasDisabledLogin(String id) {
+        return sql.first(
+                        "select sub, email, name, login_disabled from app_user where id = ?1",
+                        row -> new Login(
+                                new Principal(id, row.getString(1), row.getString(2), row.getString(3)),
+                                row.getBoolean(4)),
+                        id)
+                .filter(login -> logins.isDisabled(login.person(), login.notedDisabled()))
+                .isPresent();
     }
 
     /** A service account stands for everybody who can get a token of it. */

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,7 @@ class AccessEndsTest {
             password reset          | ends    | works | works | works    | works    | ends           | works        | ends
             password changed        | ends    | works | works | works    | works    | ends           | works        | ends
             password set in Keycloak| ends    | works | works | works    | works    | ends           | works        | ends
+            Keycloak away           | works   | works | works | works    | works    | works          | works        | works
             second factor reset     | ends    | works | works | works    | works    | ends           | works        | ends
             role raised             | works   | works | works | works    | works    | works          | works        | works
             role lowered            | works   | waits | ends  | ends     | waits    | ends           | ends         | ends
@@ -94,8 +96,7 @@ class AccessEndsTest {
 
             Runnable undo = cause(event, held);
             List<Boolean> during = probe(held);
-            Instant checked = Instant.now().plus(BETWEEN_CHECKS);
-            Await.until(Duration.ofSeconds(60), () -> Instant.now().isAfter(checked) ? checked : null);
+            awaitTheCheckOfLongCalls();
             List<Boolean> open =
                     List.of(held.sessionTail.tailGoesOn(), held.tokenTail.tailGoesOn(), held.upload.uploadFinishes());
             undo.run();
@@ -108,6 +109,11 @@ class AccessEndsTest {
             open.forEach(goesOn -> found.add(goesOn ? "works" : "ends"));
             assertThat(found).containsExactly(session, token, sent, received, inviting, sessionTail, tokenTail, upload);
         }
+    }
+
+    private static void awaitTheCheckOfLongCalls() {
+        Instant checked = Instant.now().plus(BETWEEN_CHECKS);
+        Await.until(Duration.ofSeconds(60), () -> Instant.now().isAfter(checked) ? checked : null);
     }
 
     /** Whether each of the table's first five columns works. None of the calls uses its invitation up. */
@@ -139,6 +145,7 @@ class AccessEndsTest {
             case "password set in Keycloak" ->
                 bean(TestingUserDirectory.class)
                         .passwordWasSet(held.sub, Instant.now().plusSeconds(1));
+            case "Keycloak away" -> bean(TestingUserDirectory.class).goAwayFor(held.sub);
             case "second factor reset" -> {
                 PostgresResource.force("insert into second_factor values ('" + held.id + "', 'salt', true, 0, '')");
                 bean(PersonActions.class).resetSecondFactor(person);
@@ -170,6 +177,42 @@ class AccessEndsTest {
             default -> throw new IllegalArgumentException(event);
         }
         return () -> {};
+    }
+
+    /** Two columns of the table need a new sign-in, which Keycloak refuses by itself. */
+    @Test
+    void theTokensAndInvitationsOfAUserWhoIsDisabledInKeycloakWait() throws IOException {
+        try (Holdings held = new Holdings(base)) {
+            bean(TestingUserDirectory.class).disabledByAdministrator(held.sub);
+
+            awaitRefusal(() -> preview(held.sent));
+            assertThat(held.token.get("/v1/principal").status()).isEqualTo(401);
+            awaitRefusal(() -> held.session.get("/v1/me"));
+            awaitTheCheckOfLongCalls();
+            assertThat(held.tokenTail.tailGoesOn()).isFalse();
+
+            bean(TestingUserDirectory.class).enabledByAdministrator(held.sub);
+
+            Await.until(Duration.ofSeconds(10), () -> works(held.token.get("/v1/principal")) ? true : null);
+            done(preview(held.sent));
+        }
+    }
+
+    /** On a busy machine Keycloak's answer can come after the call that asked. */
+    private static void awaitRefusal(Supplier<Answer> call) {
+        Await.until(Duration.ofSeconds(10), () -> works(call.get()) ? null : true);
+    }
+
+    @Test
+    void aDisabledUsersTokenStaysRefusedWhileKeycloakIsAway() throws IOException {
+        try (Holdings held = new Holdings(base)) {
+            bean(TestingUserDirectory.class).disabledByAdministrator(held.sub);
+            awaitRefusal(() -> held.token.get("/v1/principal"));
+
+            bean(TestingUserDirectory.class).goAwayFor(held.sub);
+
+            assertThat(held.token.get("/v1/principal").text("detail")).contains("disabled or deleted");
+        }
     }
 
     @Test

@@ -12,8 +12,12 @@ import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingAccountService;
+import io.penstock.controlplane.testing.TestingReceiver;
+import io.quarkus.mailer.Mail;
+import io.quarkus.mailer.MockMailbox;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -156,6 +160,52 @@ class SecretsAtRemovalTest extends ApiTest {
 
         assertThat(owner.get("/v1/invitations/" + hidden).text("state")).isEqualTo("revoked");
         assertThat(owner.get("/v1/invitations/" + unrelated).text("state")).isEqualTo("pending");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void namesToTheOwnersTheWebhooksAndMembersThatOnlyTheyCanJudge(Removal removal) throws IOException {
+        String tokens = robotsTokens();
+        ApiClient theirs = holder(post(person, tokens, Map.of("name", "theirs", "scopes", List.of("*"))));
+        ApiClient owners = holder(post(owner, tokens, Map.of("name", "owners", "scopes", List.of("*"))));
+        try (TestingReceiver receiver = new TestingReceiver(TestingReceiver.ALLOWED)) {
+            webhook(person, "hook-made", receiver);
+            webhook(theirs, "hook-derived", receiver);
+            webhook(owners, "hook-unrelated", receiver);
+            String rotate = webhook(person, "hook-rotated", receiver) + "/actions/rotate";
+            assertThat(owner.post(rotate, Map.of(), "Idempotency-Key", "rotate").status())
+                    .isEqualTo(200);
+        }
+        List<String> invited = List.of(joinedBy(person), joinedBy(theirs));
+        joinedBy(owners);
+
+        assertThat(remove(removal, "revoke").status()).isIn(200, 204);
+
+        Mail mail = Await.until(
+                Duration.ofSeconds(60),
+                () -> List.copyOf(bean(MockMailbox.class).getMailsSentTo(tenant.email())).stream()
+                        .filter(one -> one.getSubject().contains("left behind"))
+                        .findFirst()
+                        .orElse(null));
+        assertThat(mail.getText().lines().filter(line -> line.startsWith("- ")))
+                .map(line -> line.substring(2).replace("[.]", "."))
+                .containsExactlyInAnyOrder("hook-made", "hook-derived", invited.getFirst(), invited.getLast());
+    }
+
+    private String webhook(ApiClient who, String name, TestingReceiver receiver) {
+        String channels = org + "/notification-channels";
+        Answer made = post(who, channels, Map.of("name", name, "type", "webhook", "url", receiver.url()));
+        return channels + "/" + made.text("id");
+    }
+
+    /** The address of a new member. */
+    private String joinedBy(ApiClient inviter) {
+        String email = owner.get("/v1/invitations/" + invite(inviter)).text("email");
+        Answer accepted = new ApiClient(base)
+                .signIn(UUID.randomUUID().toString(), email)
+                .post("/v1/invitations/accept", Map.of("token", Tenant.invitationToken(email)));
+        assertThat(accepted.status()).isEqualTo(200);
+        return email;
     }
 
     private String invite(ApiClient who) {

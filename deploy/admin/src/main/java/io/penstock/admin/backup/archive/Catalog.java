@@ -116,9 +116,7 @@ public final class Catalog {
                             manifest.operator(),
                             manifest.streams().size(),
                             manifest.bytes(),
-                            manifest.gaps().isEmpty()
-                                    ? ""
-                                    : manifest.gaps().size() + " missing"))
+                            manifest.gaps().isEmpty() ? "" : manifest.gaps().size() + " missing"))
                     .orElseGet(() -> new Entry(id, State.UNFINISHED, header.operator(), 0, 0, ""));
         } catch (AdminException e) {
             return new Entry(id, State.UNREADABLE, null, 0, 0, e.getMessage());
