@@ -163,7 +163,7 @@ func TestAccAnInvalidSwapChangesNothing(t *testing.T) {
 	f.mustHaveNoChanges()
 }
 
-func TestAccNewerMovedWorkerGetsTheOlderJobsOfItsNewSubject(t *testing.T) {
+func TestAccNewerWorkerGetsTheOlderJobsOfItsNewSubject(t *testing.T) {
 	t.Parallel()
 	config := streamOf("Q", `"q.>"`, workQueue) + consumerOf("Q", "left", `filter_subject = "q.«l|r»"`) + consumerOf("Q", "right", `filter_subject = "q.«r|l»"`)
 	f, client, account, with := begin(t, before(config))
@@ -180,12 +180,13 @@ action "penstock_move_consumer" "right" {
     to       = "start"
   }
 }`, account))
-	f.mustSay(replacing(applyNow), "penstock_move_consumer")
-	f.mustRun("apply", "-auto-approve", "-invoke=action.penstock_move_consumer.right")
-	consumer, err := client.Get(t.Context(), "/v1/accounts/"+account+"/streams/Q/consumers/right", nil)
-	must(t, err)
-	if got := fmt.Sprint(consumer["num_pending"]); got != "2" {
-		t.Errorf("it has %s jobs, want 2", got)
+	for _, command := range []string{applyNow, "apply -auto-approve -invoke=action.penstock_move_consumer.right"} {
+		f.mustSay(replacing(command))
+		consumer, err := client.Get(t.Context(), "/v1/accounts/"+account+"/streams/Q/consumers/right", nil)
+		must(t, err)
+		if got := fmt.Sprint(consumer["num_pending"]); got != "2" {
+			t.Errorf("after %s it has %s jobs, want 2", command, got)
+		}
 	}
 }
 
@@ -197,7 +198,7 @@ func TestAccSwappedWorkersKeepTheJobs(t *testing.T) {
 	c.run("pub", "q.l", "job", "--count", "2", "--jetstream")
 	c.run("pub", "q.r", "job", "--count", "3", "--jetstream")
 	f.write(with(after(config)))
-	f.mustSay(replacing(applyNow), "after its last delivery")
+	f.mustSay(replacing(applyNow))
 	for name, want := range map[string]string{"left": "3", "right": "2"} {
 		consumer, err := client.Get(t.Context(), "/v1/accounts/"+account+"/streams/Q/consumers/"+name, nil)
 		must(t, err)

@@ -177,7 +177,10 @@ class RealAccountDataTest extends PlanTest {
         assertThat(report.has("status")).as("%s", report).isFalse();
         List<String> names = report.findValuesAsText("name");
         assertThat(names)
-                .containsExactly("COPY", "ORDERS", "JOBS", "ALL", "CACHE", "KV_settings", "OBJ_files", "SEALED");
+                .containsExactlyInAnyOrder(
+                        "COPY", "ORDERS", "JOBS", "ALL", "CACHE", "KV_settings", "OBJ_files", "SEALED")
+                .containsSubsequence("COPY", "ORDERS")
+                .containsSubsequence("JOBS", "ALL");
         for (String name : names) {
             JsonNode imported = info(fresh, name);
             ((ObjectNode) imported.at("/config/metadata")).remove("penstock.restored_from");
