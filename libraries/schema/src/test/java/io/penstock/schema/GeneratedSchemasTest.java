@@ -145,8 +145,8 @@ class GeneratedSchemasTest {
     void everyKeywordOfAGeneratedSchemaIsChecked() throws IOException {
         for (String name :
                 List.of("pydantic-orders", "zod-formats", "typebox-tree", "typebox-module", "typebox-closed")) {
-            assertThat(SchemaParser.warnings(
-                            SchemaType.JSON, read(name).get("schema").toString(), List.of()))
+            String text = read(name).get("schema").toString();
+            assertThat(SchemaParser.warnings(new Definition(SchemaType.JSON, text, List.of()), text, Map.of()))
                     .isEmpty();
         }
     }

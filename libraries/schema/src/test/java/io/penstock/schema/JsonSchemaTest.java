@@ -10,7 +10,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.penstock.schema.check.CompiledBundle;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonTrees;
+import io.penstock.schema.registry.ParsedSchema;
 import io.penstock.schema.registry.SchemaParser;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -211,7 +214,7 @@ class JsonSchemaTest {
         assertThat(check(bundle, "{'pair':['north']}")).startsWith("schema violation");
         assertThat(check(bundle, "{'old':1}")).startsWith("schema violation");
         assertThat(check(bundle, "{'a':1,'b':2,'old':['any'],'pair':[1]}")).isEqualTo("valid");
-        assertThat(warnings(schema, "https://shop.invalid/old", "pair")).isEmpty();
+        assertThat(warnings(stored, known)).isEmpty();
     }
 
     @ParameterizedTest
@@ -223,7 +226,36 @@ class JsonSchemaTest {
 
         assertThat(check(bound(stored, known, Binding.Framing.PLAIN, null), "[{'a':1}]"))
                 .startsWith("schema violation");
-        assertThat(warnings(schema, "item")).singleElement().asString().contains("valid only as draft 7");
+        assertThat(warnings(stored, known)).singleElement().asString().contains("valid only as draft 7");
+    }
+
+    @Test
+    void aSchemaWhoseLaterReadingNamesAMissingFragmentSaysSo() {
+        Map<Integer, Definition> known = Map.of(1, imported("{'type':'object'}", Map.of()));
+        Definition stored = imported("{'prefixItems':[{'$ref':'item#/none'}]}", known, new Reference("item", 1));
+
+        assertThat(warnings(stored, known))
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("checked as draft 7", "item#/none"),
+                        second -> assertThat(second).contains("prefixItems"));
+    }
+
+    @Test
+    void referencesWhoseLaterReadingsAreTooComplexTogetherSaySo() {
+        Map<Integer, Definition> known = new HashMap<>();
+        for (int id = 1; id <= 3; id++) {
+            String items = String.join(",", Collections.nCopies(5_000, "{'minimum':" + id + "}"));
+            known.put(id, imported("{'prefixItems':[" + items + "]}", Map.of()));
+            assertThat(warnings(known.get(id), known)).isEmpty();
+        }
+        Definition stored = imported(
+                "{'allOf':[{'$ref':'a'},{'$ref':'b'},{'$ref':'c'}]}",
+                known,
+                new Reference("a", 1),
+                new Reference("b", 2),
+                new Reference("c", 3));
+
+        assertThat(warnings(stored, known)).singleElement().asString().contains("checked as draft 7", "steps");
     }
 
     private static Definition imported(String schema, Map<Integer, Definition> known, Reference... references) {
@@ -258,8 +290,13 @@ class JsonSchemaTest {
                 .isEmpty();
     }
 
-    private static List<String> warnings(String schema, String... references) {
-        return SchemaParser.warnings(SchemaType.JSON, Samples.quoted(schema), List.of(references));
+    private static List<String> warnings(String schema) {
+        ParsedSchema parsed = SchemaParser.parseImported(SchemaType.JSON, Samples.quoted(schema), List.of(), Map.of());
+        return SchemaParser.warnings(parsed.definition(), parsed.text(), Map.of());
+    }
+
+    private static List<String> warnings(Definition stored, Map<Integer, Definition> known) {
+        return SchemaParser.warnings(stored, stored.content(), known);
     }
 
     @Test

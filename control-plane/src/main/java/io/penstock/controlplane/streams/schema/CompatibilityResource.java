@@ -13,7 +13,6 @@ import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryCompatibil
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistrySchemaInput;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
 import io.penstock.controlplane.tenants.account.AccountAccess;
-import io.penstock.schema.Reference;
 import io.penstock.schema.registry.SchemaParser;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
@@ -100,11 +99,7 @@ public class CompatibilityResource {
                     reasons.isEmpty(),
                     reasons,
                     SchemaParser.warnings(
-                            text.definition().type(),
-                            text.shown(),
-                            text.definition().references().stream()
-                                    .map(Reference::name)
-                                    .toList()));
+                            text.definition(), text.shown(), candidate.basis().imports()));
         });
     }
 }

@@ -1,11 +1,12 @@
 package io.penstock.controlplane.streams.schema;
 
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryReference;
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistrySchema;
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryVersion;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.schema.Definition;
+import io.penstock.schema.SchemaType;
 import io.penstock.schema.registry.SchemaParser;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -64,9 +65,11 @@ class RegistryViews {
 
     RegistryVersion version(String account, Row row, String format) {
         RegistrySchema schema = schema(account, row.id(), format);
-        List<String> references =
-                schema.references().stream().map(RegistryReference::name).toList();
-        return view(row, schema, SchemaParser.warnings(schema.schemaType(), schema.schema(), references));
+        Map<Integer, Definition> known = schema.schemaType() == SchemaType.JSON
+                ? read(account, () -> texts.withReferences(account, List.of(row.id())))
+                : Map.of();
+        Definition stored = known.get(row.id());
+        return view(row, schema, stored == null ? List.of() : SchemaParser.warnings(stored, schema.schema(), known));
     }
 
     /** Takes a turn, because the list may load several MiB. */

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
+import io.penstock.schema.Definition;
+import io.penstock.schema.SchemaException;
+import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.Findings;
 import io.penstock.schema.format.JsonSource;
 import java.util.LinkedHashMap;
@@ -11,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Finds the keywords that look like rules but have no effect in a schema's draft. */
 public final class IgnoredKeywords {
@@ -72,13 +76,35 @@ public final class IgnoredKeywords {
         visit(source.root(), "$");
     }
 
-    /** Names those without effect in the draft that {@link JsonCompiler} uses. */
-    public static List<String> warnings(JsonSource source, Set<String> references) {
-        JsonSource read = withNeededDraft(source)
-                .filter(later -> JsonCompiler.compilesAlone(later, references)
-                        || !JsonCompiler.compilesAlone(source, references))
-                .orElse(source);
-        return List.copyOf(new IgnoredKeywords(read).warnings.values());
+    /**
+     * Names those without effect in the drafts that {@link JsonCompiler} uses.
+     *
+     * @param content the normalised form of {@code shown}, which nodes compile
+     */
+    public static List<String> warnings(JsonSource shown, String content, Map<String, Definition> imports) {
+        Optional<JsonSource> later = withNeededDraft(shown);
+        if (later.isEmpty() && imports.values().stream().noneMatch(IgnoredKeywords::needsLaterDraft)) {
+            return List.copyOf(new IgnoredKeywords(shown).warnings.values());
+        }
+        Budget budget = new Budget(Budget.MAX_COMPILE_STEPS);
+        JsonCompiler.Reading reading;
+        try {
+            reading = Budget.bounded(
+                    "compile", () -> JsonCompiler.read(JsonSource.read(content, budget), imports, budget));
+        } catch (SchemaException e) {
+            return List.of(e.getMessage());
+        }
+        JsonSource read = later.filter(reading.infers()).orElse(shown);
+        Stream<String> together = reading.obstacle().stream()
+                .map(cause -> "the schema and its references are checked as draft 7 where they have no $schema,"
+                        + " because a later draft fails: " + cause);
+        return Stream.concat(together, new IgnoredKeywords(read).warnings.values().stream())
+                .toList();
+    }
+
+    private static boolean needsLaterDraft(Definition schema) {
+        return withNeededDraft(JsonSource.read(schema.content(), new Budget(Long.MAX_VALUE)))
+                .isPresent();
     }
 
     /** Whether {@link #requireNone} would change or refuse the schema. */

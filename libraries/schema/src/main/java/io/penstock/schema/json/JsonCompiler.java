@@ -99,24 +99,37 @@ public final class JsonCompiler {
      * documents that it refers to, and those that refer to it, keep their own drafts.
      */
     public static JsonType compile(JsonSource source, Map<String, Definition> imports, Budget budget) {
+        return read(source, imports, budget).type;
+    }
+
+    /**
+     * @param infers the documents that got a later draft
+     * @param obstacle why documents that are valid alone did not get theirs together
+     */
+    record Reading(JsonType type, Predicate<JsonSource> infers, Optional<String> obstacle) {}
+
+    static Reading read(JsonSource source, Map<String, Definition> imports, Budget budget) {
         List<Predicate<JsonSource>> readings = List.of(_ -> true, later -> compilesAlone(later, imports.keySet()));
+        Optional<String> obstacle = Optional.empty();
         for (Predicate<JsonSource> infers : readings) {
             JsonCompiler compiler = new JsonCompiler(source, imports, Set.of(), budget.rest(), infers);
             try {
                 JsonType type = compiler.run();
                 budget.spend(compiler.budget.used());
-                return type;
+                return new Reading(type, infers, Optional.empty());
             } catch (SchemaException | Budget.Exhausted e) {
                 if (!compiler.inferred) {
                     throw e;
                 }
+                obstacle = Optional.of(e.getMessage());
             }
         }
-        return new JsonCompiler(source, imports, Set.of(), budget, _ -> false).run();
+        Predicate<JsonSource> none = _ -> false;
+        return new Reading(new JsonCompiler(source, imports, Set.of(), budget, none).run(), none, obstacle);
     }
 
     /** Whether a document is valid in the draft that it names, whatever its references hold. */
-    static boolean compilesAlone(JsonSource source, Set<String> references) {
+    private static boolean compilesAlone(JsonSource source, Set<String> references) {
         try {
             MetaSchemas.check(source, new Budget(Budget.MAX_COMPILE_STEPS));
             new JsonCompiler(source, Map.of(), references, new Budget(Budget.MAX_COMPILE_STEPS), _ -> false).run();

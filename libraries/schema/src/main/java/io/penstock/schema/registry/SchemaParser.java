@@ -26,7 +26,6 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -69,11 +68,13 @@ public final class SchemaParser {
         return read(type, text, references, known, Rules.IMPORTED);
     }
 
-    /** Says what a parsed schema's text seems to demand but does not. {@code references} are the names of its own. */
-    public static List<String> warnings(SchemaType type, String text, List<String> references) {
-        return type == SchemaType.JSON
+    /** Says what a parsed schema's text seems to demand but does not. */
+    public static List<String> warnings(Definition schema, String text, Map<Integer, Definition> known) {
+        return schema.type() == SchemaType.JSON
                 ? IgnoredKeywords.warnings(
-                        JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)), Set.copyOf(references))
+                        JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)),
+                        schema.content(),
+                        schema.imports(known))
                 : List.of();
     }
 
