@@ -53,7 +53,7 @@ class ServiceStart {
     private void serve() {
         int _ = revocations.reconcile();
         evidence.start();
-        changes.start();
+        changes.start(system::confirmAuditEvents);
         system.start(reconciler::compare, this::event);
         reconciler.start();
         Thread.ofPlatform().daemon().name("audit-check").start(this::checkAudit);

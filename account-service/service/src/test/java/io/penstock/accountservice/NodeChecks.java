@@ -36,6 +36,7 @@ import io.penstock.testkit.ServerProcess;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.inject.Inject;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -471,6 +472,15 @@ abstract class NodeChecks {
                                 && row.at("/change/user_name").asText().equals("deployer"));
             });
         }
+        await("the node forgets the events that the service has confirmed")
+                .atMost(LIMIT)
+                .until(() -> {
+                    try (Stream<Path> files = Files.walk(nodeFolder)) {
+                        return files.noneMatch(file -> file.endsWith("audit-events"));
+                    } catch (UncheckedIOException _) {
+                        return false;
+                    }
+                });
     }
 
     private String storeSystemAccountWithoutAuditEvents() throws InvalidTokenException {

@@ -27,6 +27,8 @@ public final class TestingInternalClient implements InternalClient {
     /** What went to the system account, each with the end of its subject. */
     public final List<TestingSimNode.Message> systemEvents = new ArrayList<>();
 
+    public final TestingAuditReader auditReader = new TestingAuditReader();
+
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
 
@@ -177,7 +179,14 @@ public final class TestingInternalClient implements InternalClient {
 
     @Override
     public boolean publishSystemEvent(String suffix, byte[] payload) {
-        return systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+        systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+        auditReader.heard(systemEvents.getLast());
+        return true;
+    }
+
+    @Override
+    public InternalSubscription subscribeSystem(String suffix, InternalHandler handler) {
+        return auditReader.subscribe(handler);
     }
 
     public int subscriptions() {

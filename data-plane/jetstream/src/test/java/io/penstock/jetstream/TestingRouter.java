@@ -108,6 +108,7 @@ public final class TestingRouter {
     }
 
     private final class Client implements InternalClient {
+        private final TestingAuditReader auditReader = new TestingAuditReader();
         private final String node;
 
         Client(String node) {
@@ -200,9 +201,17 @@ public final class TestingRouter {
 
         @Override
         public boolean publishSystemEvent(String suffix, byte[] payload) {
-            return hearsSystemEvents.test(node)
-                    && systemEvents.add(
-                            TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+            if (!hearsSystemEvents.test(node)) {
+                return false;
+            }
+            systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+            auditReader.heard(systemEvents.getLast());
+            return true;
+        }
+
+        @Override
+        public InternalSubscription subscribeSystem(String suffix, InternalHandler handler) {
+            return auditReader.subscribe(handler);
         }
     }
 }

@@ -10,14 +10,18 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
-/** Takes the nodes' audit events and writes them to the database once a second. Thread-safe. */
+/** Takes the nodes' audit events, writes them to the database once a second, and then confirms them. Thread-safe. */
 @ApplicationScoped
 public class ChangeIntake {
     private static final Logger LOG = Logger.getLogger(ChangeIntake.class);
@@ -37,6 +41,15 @@ public class ChangeIntake {
     private final Map<String, List<ClientChange>> waiting = new HashMap<>();
     private int waitingCount;
 
+    /** The ids that came since the last write, with repeats and those that are only counted. */
+    private final Map<String, Set<String>> unconfirmed = new HashMap<>();
+
+    private int unconfirmedCount;
+    private volatile BiConsumer<String, Set<String>> confirm = (_, _) -> {};
+
+    /** What one account's write stores, and the ids that need no repeat after it. */
+    private record Batch(String account, List<ClientChange> changes, Set<String> ids) {}
+
     ChangeIntake(ObjectMapper json, ChangeQueue queue, Clock clock, BackgroundJobs jobs) {
         this.json = json;
         this.queue = queue;
@@ -44,8 +57,9 @@ public class ChangeIntake {
         this.jobs = jobs;
     }
 
-    /** Starts writing. */
-    public void start() {
+    /** Starts writing. {@code onStored} gets an account's public key and the ids that its nodes may forget. */
+    public void start(BiConsumer<String, Set<String>> onStored) {
+        confirm = onStored;
         var _ = writer.scheduleWithFixedDelay(
                 jobs.watched("writing client changes", this::flush), 1, 1, TimeUnit.SECONDS);
     }
@@ -65,6 +79,10 @@ public class ChangeIntake {
     private synchronized void admit(String account, ClientChange change) {
         if (allowance(account).admit(change)) {
             hold(account, change);
+        }
+        if (unconfirmedCount < MAX_WAITING
+                && unconfirmed.computeIfAbsent(account, _ -> new HashSet<>()).add(change.id())) {
+            unconfirmedCount++;
         }
     }
 
@@ -86,36 +104,47 @@ public class ChangeIntake {
     }
 
     /** Copies of what waits. It stays until it is written, so that a failure of the database loses nothing. */
-    private synchronized Map<String, List<ClientChange>> batches() {
+    private synchronized List<Batch> batches() {
         Instant now = clock.instant();
         allowances.forEach((account, allowance) -> allowance.report(now).ifPresent(report -> hold(account, report)));
         allowances.values().removeIf(allowance -> allowance.isIdle(now));
-        Map<String, List<ClientChange>> batches = new HashMap<>();
-        waiting.forEach((account, changes) -> batches.put(account, List.copyOf(changes)));
-        return batches;
+        return Stream.concat(waiting.keySet().stream(), unconfirmed.keySet().stream())
+                .distinct()
+                .map(account -> new Batch(
+                        account,
+                        List.copyOf(waiting.getOrDefault(account, List.of())),
+                        Set.copyOf(unconfirmed.getOrDefault(account, Set.of()))))
+                .toList();
     }
 
-    private synchronized void written(String account, int count) {
-        List<ClientChange> changes = waiting.get(account);
-        changes.subList(0, count).clear();
-        waitingCount -= count;
-        if (changes.isEmpty()) {
-            waiting.remove(account);
-        }
+    private synchronized void written(Batch batch) {
+        waiting.computeIfPresent(batch.account, (_, changes) -> {
+            changes.subList(0, batch.changes.size()).clear();
+            return changes.isEmpty() ? null : changes;
+        });
+        waitingCount -= batch.changes.size();
+        unconfirmed.computeIfPresent(batch.account, (_, ids) -> {
+            ids.removeAll(batch.ids);
+            return ids.isEmpty() ? null : ids;
+        });
+        unconfirmedCount -= batch.ids.size();
     }
 
     private void flush() {
         try {
-            batches().forEach((account, batch) -> {
-                drop(account, queue.add(account, batch));
-                written(account, batch.size());
-            });
+            for (Batch batch : batches()) {
+                if (!batch.changes.isEmpty()) {
+                    drop(batch.account, queue.add(batch.account, batch.changes));
+                }
+                written(batch);
+                confirm.accept(batch.account, batch.ids);
+            }
         } catch (RuntimeException e) {
             LOG.warnf("changes of clients could not be stored and are tried again: %s", e.getMessage());
         }
     }
 
-    /** Writes what is waiting, since no other replica has these events. */
+    /** Writes what is waiting, which a node of 0.6.0 does not repeat. */
     void stop(@Observes ShutdownEvent event) {
         writer.close();
         flush();

@@ -25,6 +25,7 @@ public final class SystemAccount {
                                 "$JS.API.META.BALANCER.*",
                                 "$JS.API.META.RECOVER",
                                 "$JS.API.META.STORE.*",
+                                "$SYS.ACCOUNT.*.JS.AUDIT.STORED",
                                 "$SYS.REQ.CLAIMS.UPDATE",
                                 "$SYS.REQ.CLAIMS.DELETE",
                                 "$SYS.REQ.CLAIMS.LIST",

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import org.jboss.logging.Logger;
 
 /** The connection to the system account in one region: claims go out on it, connection events come in. */
@@ -42,6 +44,7 @@ public final class SystemConnection implements NodeClaims {
     private static final Duration PING_QUIET = Duration.ofMillis(300);
 
     private static final String AUDIT_EVENTS = "$SYS.ACCOUNT.*.JS.AUDIT";
+    private static final int IDS_A_MESSAGE = 500;
 
     /** @param alone whether this is the only region */
     record Target(String region, List<String> urls, boolean alone) {}
@@ -149,6 +152,18 @@ public final class SystemConnection implements NodeClaims {
         Dispatcher current = events;
         current.unsubscribe(AUDIT_EVENTS);
         subscribe(current, AUDIT_EVENTS);
+    }
+
+    void confirmAuditEvents(String accountPublicKey, Collection<String> ids) {
+        String subject = "$SYS.ACCOUNT." + accountPublicKey + ".JS.AUDIT.STORED";
+        try {
+            for (List<String> some :
+                    ids.stream().gather(Gatherers.windowFixed(IDS_A_MESSAGE)).toList()) {
+                open().publish(subject, String.join(" ", some).getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (NoConnectionException | IllegalStateException e) {
+            LOG.debugf("audit events are not confirmed to %s, whose nodes repeat them", target.urls());
+        }
     }
 
     /** Asks again which nodes there are. */

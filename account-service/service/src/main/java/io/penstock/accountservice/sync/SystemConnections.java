@@ -9,6 +9,7 @@ import io.penstock.support.problem.ProblemException;
 import io.penstock.support.tls.OutgoingTls;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -39,6 +40,11 @@ public class SystemConnections {
      */
     public void start(Consumer<SystemConnection> onConnected, Consumer<Message> onEvent) {
         regions.forEach(region -> region.start(() -> onConnected.accept(region), onEvent));
+    }
+
+    /** Tells the nodes of all regions that these audit events are stored. A node that misses it repeats them. */
+    public void confirmAuditEvents(String accountPublicKey, Collection<String> ids) {
+        regions.forEach(region -> region.confirmAuditEvents(accountPublicKey, ids));
     }
 
     /** The default region is first. */

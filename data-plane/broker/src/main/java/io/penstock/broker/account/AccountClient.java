@@ -172,6 +172,14 @@ final class AccountClient implements InternalClient {
         return system != null && system.hasInterest(systemSubject(suffix));
     }
 
+    @Override
+    public InternalSubscription subscribeSystem(String suffix, InternalHandler handler) {
+        Account system = context.system().get();
+        return system == null
+                ? () -> {}
+                : system.internalClient(origin.kind()).subscribe(systemSubject(suffix), handler);
+    }
+
     private String systemSubject(String suffix) {
         return "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
     }

@@ -138,6 +138,11 @@ public interface InternalClient {
         return true;
     }
 
+    /** Subscribes to {@code $SYS.ACCOUNT.<account>.<suffix>} in the system account, if there is one. */
+    default InternalSubscription subscribeSystem(String suffix, InternalHandler handler) {
+        return () -> {};
+    }
+
     /** Whether a subscription in the account (or behind it) matches this literal subject. */
     boolean hasInterest(String subject);
 

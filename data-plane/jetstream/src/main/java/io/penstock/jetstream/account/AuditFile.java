@@ -7,17 +7,24 @@ import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The file of an {@link AuditSpool}: a run of events, each with its length (4 bytes) before it and its CRC32C at its end.
  * Every call waits for the disk. One thread at a time.
  */
 public final class AuditFile {
+    private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
     private static final int WRITE_BYTES = 64 << 10;
+
+    /** Far above any event, whose texts are cut. It keeps the search after damage short. */
+    private static final int MAX_RECORD_BYTES = 64 << 10;
 
     private final Disk disk;
     private final Path directory;
@@ -31,24 +38,41 @@ public final class AuditFile {
         this.next = directory.resolve("audit-events.tmp");
     }
 
-    /** The events before the first one that is torn or damaged. */
+    /** The events that are whole. After a damaged one it tries each position, since the length may be what is damaged. */
     List<AuditEvent> read() throws IOException {
-        byte[] bytes = disk.readAll(path);
-        ByteBuffer in = ByteBuffer.wrap(bytes == null ? new byte[0] : bytes).order(ByteOrder.LITTLE_ENDIAN);
+        byte[] bytes = Objects.requireNonNullElse(disk.readAll(path), new byte[0]);
         List<AuditEvent> events = new ArrayList<>();
-        while (in.remaining() >= Integer.BYTES) {
-            int length = in.getInt();
-            if (length < 0 || length > in.remaining()) {
-                break;
+        int unreadable = 0;
+        int position = 0;
+        while (position < bytes.length) {
+            byte[] record = recordAt(bytes, position);
+            if (record == null) {
+                unreadable++;
+                position++;
+            } else {
+                events.add(AuditEvent.read(new ByteReader(record)));
+                position += Integer.BYTES + record.length;
             }
-            byte[] record = new byte[length];
-            in.get(record);
-            if (!ByteReader.checksumMatches(record)) {
-                break;
-            }
-            events.add(AuditEvent.read(new ByteReader(record)));
+        }
+        if (unreadable > 0) {
+            LOG.warn(
+                    "{} bytes of {} are damaged or from a write that did not finish; their audit events are lost, and {} others are kept",
+                    unreadable,
+                    path,
+                    events.size());
         }
         return events;
+    }
+
+    /** Null unless a whole record begins there. Zeros would pass as an empty one. */
+    private static byte[] recordAt(byte[] bytes, int position) {
+        int start = position + Integer.BYTES;
+        int length = start > bytes.length ? 0 : new ByteReader(bytes, position, start).int32();
+        if (length <= Integer.BYTES || length > Math.min(MAX_RECORD_BYTES, bytes.length - start)) {
+            return null;
+        }
+        byte[] record = Arrays.copyOfRange(bytes, start, start + length);
+        return ByteReader.checksumMatches(record) ? record : null;
     }
 
     /** Only after a {@link #replace} with events, and no failure since. */

@@ -6,7 +6,6 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.jetstream.state.AuditEvent.Kind;
 import io.penstock.protocol.jetstream.JetStreamJson;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -14,16 +13,14 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Publishes one account's audit events. Those of a managed account wait here and in the {@link AuditSpool} while nobody
- * subscribes, as when account-service restarts. One that no other node has stays for a while after it was sent, so that
- * the next start repeats it. Events from before a start wait until the account is enabled. Any loop.
+ * Publishes one account's audit events. Those of a managed account stay here and in the {@link AuditSpool} until
+ * account-service confirms that it has stored them. Events from before a start wait until the account is enabled. Any loop.
  */
 public final class AuditOutbox {
-    /** Waiting and sent ones together. The audit log takes no more in an hour. */
-    static final int MAX_EVENTS_OF_A_KIND = 1_000;
+    static final String SUBJECT = "JS.AUDIT";
 
-    /** A node that has lasted this long after it sent an event has delivered it. */
-    static final long RECENT_NANOS = 30_000_000_000L;
+    /** Waiting and unconfirmed ones together. The audit log takes no more in an hour. */
+    static final int MAX_EVENTS_OF_A_KIND = 1_000;
 
     /** How long answers wait for the disk. */
     static final long SAVE_NANOS = 1_000_000_000L;
@@ -34,7 +31,6 @@ public final class AuditOutbox {
     /** Room beyond the account's share of memory, since an account at its bound is refused a lot. */
     private static final int RESERVE_BYTES = 16 << 10;
 
-    private static final String SUBJECT = "JS.AUDIT";
     private static final String TYPE = "io.penstock.jetstream.v1.audit";
     private static final int OVERHEAD_BYTES = 256;
     private static final int EVENTS_A_TURN = 100;
@@ -44,8 +40,10 @@ public final class AuditOutbox {
     private final MemoryLedger.Share memory;
     private final AuditSpool spool;
 
-    /** By content, because a start can find an event both in the spool and in a log. */
-    private final SequencedMap<ByteBuffer, AuditEvent> held = new LinkedHashMap<>();
+    /** The events that nobody has heard, by id. A start can find one both in the spool and in a log. */
+    private final SequencedMap<String, AuditEvent> held = new LinkedHashMap<>();
+
+    private final UnconfirmedEvents unconfirmed = new UnconfirmedEvents(this, this::release);
 
     private final Map<Kind, Integer> counts = new HashMap<>();
     private long charged;
@@ -90,19 +88,22 @@ public final class AuditOutbox {
         InternalClient client = account.client();
         boolean direct = client != null && !isWaiting();
         boolean sent = direct && send(account, client, event.json());
-        if ((direct && !account.isManaged()) || (sent && replicated) || held.containsKey(key(event))) {
+        if (direct && !account.isManaged()) {
             return;
         }
-        GroupLoop loop = account.loopContext().loop();
+        String id = event.id();
+        if (held.containsKey(id) || unconfirmed.has(id)) {
+            return;
+        }
         if (counts.getOrDefault(event.kind(), 0) < MAX_EVENTS_OF_A_KIND && hasRoom(bytes(event))) {
             count(event, 1);
             if (account.isManaged()) {
-                save(loop, event, replicated);
+                save(account.loopContext().loop(), event, replicated);
             }
             if (sent) {
-                releaseLater(loop, event);
+                unconfirmed.add(account, client, id, event);
             } else {
-                held.put(key(event), event);
+                held.put(id, event);
             }
         } else if (!sent) {
             dropped++;
@@ -141,7 +142,7 @@ public final class AuditOutbox {
 
     /** Takes an event that the spool had at the start. */
     public synchronized void recovered(AuditEvent event) {
-        if (held.putIfAbsent(key(event), event) == null) {
+        if (held.putIfAbsent(event.id(), event) == null) {
             count(event, 1);
         } else {
             spool.remove(event);
@@ -190,27 +191,30 @@ public final class AuditOutbox {
     }
 
     private boolean sendOldest(AccountContext account, InternalClient client) {
-        AuditEvent oldest = held.isEmpty() ? null : held.firstEntry().getValue();
-        byte[] event =
-                oldest == null ? JetStreamJson.write(event(account, "dropped").put("dropped", dropped)) : oldest.json();
-        if (!send(account, client, event) && managed) {
-            return false;
+        if (held.isEmpty()) {
+            holdCountOfDropped(account);
         }
-        if (oldest == null) {
-            dropped = 0;
-            return true;
+        Map.Entry<String, AuditEvent> oldest = held.firstEntry();
+        if (!send(account, client, oldest.getValue().json()) && managed) {
+            return false;
         }
         held.pollFirstEntry();
         if (managed) {
-            releaseLater(account.loopContext().loop(), oldest);
+            unconfirmed.add(account, client, oldest.getKey(), oldest.getValue());
         } else {
-            release(oldest);
+            release(oldest.getValue());
         }
         return true;
     }
 
-    private void releaseLater(GroupLoop loop, AuditEvent event) {
-        var _ = loop.schedule(RECENT_NANOS, () -> release(event));
+    /** This event may pass the bounds, which are full when it is due. Each absence of subscribers gives one. */
+    private void holdCountOfDropped(AccountContext account) {
+        byte[] json = JetStreamJson.write(event(account, "dropped").put("dropped", dropped));
+        AuditEvent event = new AuditEvent(account.name(), Kind.OTHER, json);
+        dropped = 0;
+        count(event, 1);
+        held.put(event.id(), event);
+        var _ = spool.add(event);
     }
 
     private synchronized void release(AuditEvent event) {
@@ -236,11 +240,7 @@ public final class AuditOutbox {
         return (long) event.json().length + OVERHEAD_BYTES;
     }
 
-    private static ByteBuffer key(AuditEvent event) {
-        return ByteBuffer.wrap(event.json());
-    }
-
-    private static boolean send(AccountContext account, InternalClient client, byte[] event) {
+    static boolean send(AccountContext account, InternalClient client, byte[] event) {
         account.loopContext().touched(client);
         return client.publishSystemEvent(SUBJECT, event);
     }

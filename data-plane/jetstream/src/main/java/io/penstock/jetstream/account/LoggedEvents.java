@@ -10,6 +10,9 @@ import java.util.function.Function;
  * failed first; the audit log takes each id once. Owned by the log's loop.
  */
 public final class LoggedEvents {
+    /** A leader that has lasted this long after a change has published its event, and has it on disk. */
+    private static final long RECENT_NANOS = 30_000_000_000L;
+
     /** The leader keeps an event while nobody subscribes, so the other replicas keep theirs longer. */
     private static final long UNHEARD_NANOS = 24 * 3_600_000_000_000L;
 
@@ -39,7 +42,7 @@ public final class LoggedEvents {
             return;
         }
         boolean unheard = AuditOutbox.lacksSubscriber(accounts.apply(event.account()));
-        recent.add(new Logged(event, loop.steady() + (unheard ? UNHEARD_NANOS : AuditOutbox.RECENT_NANOS)));
+        recent.add(new Logged(event, loop.steady() + (unheard ? UNHEARD_NANOS : RECENT_NANOS)));
         bytes += event.json().length;
         while (bytes > MAX_BYTES || isOver(recent.element())) {
             bytes -= recent.remove().event.json().length;

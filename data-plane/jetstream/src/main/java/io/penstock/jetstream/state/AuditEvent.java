@@ -1,7 +1,9 @@
 package io.penstock.jetstream.state;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.JetStreamJson;
 
 /** The audit event of a change, which travels in the change's record. It is no part of any stream's state. */
 @SuppressWarnings("ArrayRecordComponent")
@@ -21,6 +23,11 @@ public record AuditEvent(String account, Kind kind, byte[] json) {
         private static Kind of(int code) {
             return code == OTHER.code ? OTHER : code == OTHER_REMOVAL.code ? OTHER_REMOVAL : STREAM_DELETION;
         }
+    }
+
+    /** The same in each repeat. It is parsed at every call. */
+    public String id() {
+        return JetStreamJson.readOwn(json, JsonNode.class).path("id").asText();
     }
 
     /** Wraps a whole record in one of type {@link RecordType#AUDITED}. */

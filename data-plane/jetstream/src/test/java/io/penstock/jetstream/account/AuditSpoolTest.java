@@ -35,6 +35,7 @@ class AuditSpoolTest {
         disk.forceDirectory(STORE.getParent());
         node.limits = TestingSimNode.UNLIMITED.withPolicy(1, true);
         node.start();
+        node.client.auditReader.confirms = false;
     }
 
     private void useDisk() {
@@ -57,6 +58,12 @@ class AuditSpoolTest {
             writes.remove().run();
         }
         node.loop.runAll();
+    }
+
+    private void confirmAll() {
+        node.client.auditReader.confirms = true;
+        node.loop.advance(2 * UnconfirmedEvents.FIRST_PAUSE_NANOS);
+        node.client.auditReader.confirms = false;
     }
 
     /** What a node publishes that starts with this disk and nothing else. */
@@ -128,7 +135,7 @@ class AuditSpoolTest {
     @Test
     void aFloodOfRefusalsIsBoundedLeavesRoomForADeletionAndIsForgotten() {
         node.createStream("S", "");
-        node.loop.advance(AuditOutbox.RECENT_NANOS);
+        confirmAll();
         MemoryLedger.Share memory = node.hosts.accounts().get("A").memory();
         useDisk();
         for (int i = 0; i < AuditOutbox.MAX_EVENTS_OF_A_KIND; i++) {
@@ -147,7 +154,7 @@ class AuditSpoolTest {
                 .hasSize(AuditOutbox.MAX_EVENTS_OF_A_KIND + 1)
                 .endsWith(node.client.systemEvents.getLast());
 
-        node.loop.advance(AuditOutbox.RECENT_NANOS);
+        confirmAll();
         write();
         assertThat(disk.files()).isEmpty();
         assertThat(memory.bytes()).isZero();
@@ -184,6 +191,55 @@ class AuditSpoolTest {
                 assertThat(repeatedFrom(left)).containsExactly(node.client.systemEvents.getFirst());
             }
         }
+    }
+
+    @Test
+    void aDamagedByteCostsOnlyItsEvent() {
+        useDisk();
+        refuse();
+        write();
+        int first = disk.bytes(FILE).length;
+        refuse();
+        refuse();
+        write();
+        for (int damaged : new int[] {0, 1, 3, 4, first / 2, first - 1}) {
+            TestingDisk left = disk.forcedOnly();
+            byte[] bytes = disk.bytes(FILE).clone();
+            bytes[damaged] ^= 1;
+            left.overwrite(FILE, bytes);
+            assertThat(repeatedFrom(left)).isEqualTo(node.client.systemEvents.subList(1, 3));
+        }
+    }
+
+    @Test
+    void anEventIsKeptAndRepeatedEverMoreRarelyUntilItIsConfirmed() {
+        useDisk();
+        refuse();
+        node.loop.advance(3_600 * SECOND);
+        write();
+        Message event = node.client.systemEvents.getFirst();
+        assertThat(node.client.systemEvents).hasSize(7).containsOnly(event);
+        assertThat(repeatedFrom(disk.forcedOnly())).containsExactly(event);
+
+        node.client.auditReader.confirms = true;
+        node.loop.advance(3 * 3_600 * SECOND);
+        write();
+        assertThat(node.client.systemEvents).hasSize(8);
+        assertThat(disk.files()).isEmpty();
+        assertThat(node.client.auditReader.isAwaited()).isFalse();
+    }
+
+    @Test
+    void aSubscriberThatNeverConfirmsStillGetsEveryEvent() {
+        for (int i = 0; i < AuditOutbox.MAX_EVENTS_OF_A_KIND + 5; i++) {
+            refuse().close();
+        }
+        node.loop.advance(100 * SECOND);
+        refuse();
+
+        assertThat(node.client.systemEvents.stream().distinct().map(TestingSimNode::json))
+                .hasSize(AuditOutbox.MAX_EVENTS_OF_A_KIND + 6)
+                .allMatch(event -> event.path("action").asText().equals("stream.delete"));
     }
 
     @Test
