@@ -270,13 +270,13 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
-    public boolean hasReceiver(String subject) {
-        return account.graph().hasReceiver(subject);
+    public boolean hasReceiver(String subject, String group) {
+        return account.graph().hasReceiver(subject, group);
     }
 
     @Override
-    public InternalSubscription watchReceivers(String subject, InterestWatcher watcher) {
-        return account.graph().watchReceivers(subject, watcher);
+    public InternalSubscription watchReceivers(String subject, String group, InterestWatcher watcher) {
+        return account.graph().watchReceivers(subject, group, watcher);
     }
 
     @Override

@@ -157,13 +157,15 @@ public interface InternalClient {
     /**
      * Whether a push consumer may deliver to this subject. A subscription to everything or to all inboxes only watches, and does
      * not count. Narrower wildcards do, because a route does not tell a stream from a client.
+     *
+     * @param group if not empty, only the members of this queue group count
      */
-    default boolean hasReceiver(String subject) {
+    default boolean hasReceiver(String subject, String group) {
         return hasInterest(subject);
     }
 
     /** As {@link #watchInterest}, for {@link #hasReceiver}. */
-    default InternalSubscription watchReceivers(String subject, InterestWatcher watcher) {
+    default InternalSubscription watchReceivers(String subject, String group, InterestWatcher watcher) {
         return watchInterest(subject, watcher);
     }
 

@@ -361,10 +361,11 @@ public final class InterestGraph {
     }
 
     /** See {@link InternalClient#hasReceiver}. */
-    public boolean hasReceiver(String subject) {
+    public boolean hasReceiver(String subject, String group) {
         SubjectTree.Match<SubscriptionEntry> match = tree.match(subject);
         return Stream.concat(Stream.<SubscriptionEntry[]>of(match.plain()), Arrays.stream(match.queues()))
                 .flatMap(Arrays::stream)
+                .filter(sub -> group.isEmpty() || group.equals(sub.queue()))
                 .anyMatch(sub -> !isTail(sub) && !sub.isCatchAll() && !coversAllInboxes(sub.pattern()));
     }
 
@@ -465,8 +466,9 @@ public final class InterestGraph {
         return watches.watch(subject, this::hasInterest, watcher);
     }
 
-    public InternalClient.InternalSubscription watchReceivers(String subject, InternalClient.InterestWatcher watcher) {
-        return watches.watch(subject, this::hasReceiver, watcher);
+    public InternalClient.InternalSubscription watchReceivers(
+            String subject, String group, InternalClient.InterestWatcher watcher) {
+        return watches.watch(subject, watched -> hasReceiver(watched, group), watcher);
     }
 
     /** The figures of these graphs together. */

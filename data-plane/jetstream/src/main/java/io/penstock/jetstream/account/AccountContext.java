@@ -11,7 +11,9 @@ import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.source.StreamRole;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.text.BoundStreams;
 import java.nio.ByteBuffer;
@@ -105,8 +107,16 @@ public final class AccountContext {
     }
 
     /** See {@link InternalClient#hasReceiver}. */
-    public boolean hasReceiver(String subject) {
-        return client != null && client.hasReceiver(subject);
+    public boolean hasReceiver(ConsumerConfig push) {
+        return client != null
+                && client.hasReceiver(Subjects.fromUtf8(push.deliverSubject()), Subjects.fromUtf8(push.deliverGroup()));
+    }
+
+    /** Only while the account is enabled. */
+    public InternalClient.InternalSubscription watchReceivers(
+            ConsumerConfig push, InternalClient.InterestWatcher watcher) {
+        return client.watchReceivers(
+                Subjects.fromUtf8(push.deliverSubject()), Subjects.fromUtf8(push.deliverGroup()), watcher);
     }
 
     public Advisories advisories() {

@@ -333,7 +333,7 @@ public final class LedConsumers implements StreamEvents {
                 || consumer.earlierJobs() != null
                 || context.pauseRemaining(config) > 0
                 || config.replayPolicy() == ReplayPolicy.ORIGINAL
-                || (!subject.isEmpty() && context.account().hasReceiver(Subjects.fromUtf8(subject)))) {
+                || (!subject.isEmpty() && context.account().hasReceiver(config))) {
             activate(consumer);
         } else {
             watches.add(consumer);

@@ -4,7 +4,6 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.protocol.Subjects;
 import java.util.function.Consumer;
 
 /** Watches the delivery subjects of one stream's idle push consumers for a subscriber. Owned by the loop. */
@@ -59,7 +58,7 @@ final class ReceiverWatches {
         String subject = consumer.config().deliverSubject();
         if (!subject.isEmpty()) {
             Watch watch = new Watch(consumer.name());
-            watch.subscription = context.account().client().watchReceivers(Subjects.fromUtf8(subject), watch);
+            watch.subscription = context.account().watchReceivers(consumer.config(), watch);
             watches.add(watch);
         }
     }

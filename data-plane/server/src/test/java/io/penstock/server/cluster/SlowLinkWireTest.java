@@ -186,6 +186,34 @@ class SlowLinkWireTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"0,a", "1,a", "1,b"})
+    void aSubscriberOutsideTheDeliverGroupTakesNoMessagesWhileItsMembersAreAway(int nodesAway, String user)
+            throws Exception {
+        String name = "grouped" + nodesAway + user;
+        String subject = "shared." + name;
+        try (TestingClient observer = nodes.connect(leader, "a");
+                TestingClient other = nodes.connect((leader + nodesAway) % 3, user)) {
+            observer.stream(name, "'num_replicas':3");
+            Subscription watched = other.nats().subscribe(subject);
+            TestingClient.eventually().until(() -> {
+                observer.nats().publish(subject, null);
+                return watched.getPendingMessageCount() > 0;
+            });
+            observer.require(
+                    "CONSUMER.CREATE." + name + ".d",
+                    TestingClient.consumerRequest(
+                            name, "d", "'deliver_group':'g','deliver_subject':'" + subject + "'"));
+            observer.nats().jetStream().publish(name, null);
+            assertThat(observer.require("CONSUMER.INFO." + name + ".d", "").has("push_bound"))
+                    .isFalse();
+
+            Subscription member = other.nats().subscribe(subject, "g");
+            assertThat(member.nextMessage(TestingClient.PATIENCE).metaData().deliveredCount())
+                    .isOne();
+        }
+    }
+
     @Test
     void anImporterThatMayNotAcknowledgeHoldsNobodyUp() throws Exception {
         try (TestingClient observer = nodes.connect(leader, "a");

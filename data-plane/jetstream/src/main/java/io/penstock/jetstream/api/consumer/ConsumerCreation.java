@@ -519,7 +519,7 @@ public final class ConsumerCreation {
         ConsumerConfig next = ConsumerRules.keepingPause(existing.config(), config);
         ConsumerRules.checkUpdate(stream.machine().config(), stream.machine().consumerTable(), existing, next, action);
         String target = existing.config().deliverSubject();
-        if (!target.equals(next.deliverSubject()) && stream.account().hasReceiver(Subjects.fromUtf8(target))) {
+        if (!target.equals(next.deliverSubject()) && stream.account().hasReceiver(existing.config())) {
             throw JsError.CONSUMER_NAME_EXIST.raise();
         }
         checkDeadLettersStay(stream, name, next);

@@ -134,7 +134,9 @@ public final class Delivery {
         if (push != null && before.rateLimitBps() != config().rateLimitBps()) {
             push.rateChanged();
         }
-        if (push != null && !before.deliverSubject().equals(config().deliverSubject())) {
+        if (push != null
+                && !(before.deliverSubject().equals(config().deliverSubject())
+                        && before.deliverGroup().equals(config().deliverGroup()))) {
             push.stop();
             startPush();
         }

@@ -94,14 +94,13 @@ final class PushDelivery implements LinkPace.Receiver {
         recipient = DeliverRights.recipient(config);
         lastSent = context.loop().steady();
         String watched = subject;
-        active = account.hasReceiver(watched);
-        watch = account.client()
-                .watchReceivers(watched, present -> context.loop().execute(() -> interest(watched, present)));
+        active = account.hasReceiver(config);
+        watch = account.watchReceivers(config, present -> context.loop().execute(() -> interest(watched, present)));
         if (config.idleHeartbeat() > 0) {
             scheduleHeartbeat(config.idleHeartbeat());
         }
         // The watch tells later; whoever asks for the consumer now is told the truth already.
-        if (account.hasReceiver(subject)) {
+        if (account.hasReceiver(config)) {
             interest(watched, true);
         }
     }
