@@ -80,11 +80,13 @@ final class BackupRun {
             Context.warnOfGaps(manifest, progress);
             databases.requireLock();
             prune(context.catalog(), overview.operator(), keep);
-            if (!manifest.gaps().isEmpty()) {
+            if (!manifest.missing().isEmpty()) {
                 throw new AdminException(
                         "backup " + backup.id() + " is incomplete. It has " + Context.summary(manifest));
             }
-            progress.say("Backup " + backup.id() + " is complete: " + Context.summary(manifest));
+            progress.say("Backup " + backup.id() + " is complete"
+                    + (manifest.doubts().isEmpty() ? "" : ", apart from the jobs named above") + ": "
+                    + Context.summary(manifest));
             return manifest;
         }
     }

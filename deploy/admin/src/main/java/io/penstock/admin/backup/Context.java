@@ -54,7 +54,8 @@ record Context(Settings settings, Store store, Catalog catalog, Workers workers)
     }
 
     static void warnOfGaps(Manifest manifest, Progress progress) {
-        manifest.gaps().forEach(progress::warn);
+        manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
+        manifest.doubts().forEach(progress::warn);
     }
 
     static String summary(Manifest manifest) {

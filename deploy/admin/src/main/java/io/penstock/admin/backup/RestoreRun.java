@@ -94,7 +94,7 @@ final class RestoreRun {
                     "Without --take-over or --trial, this stops later if tenants have connectors or alert channels.");
         }
         Context.warnOfGaps(manifest, progress);
-        if (!manifest.gaps().isEmpty() && !choices.allowMissing) {
+        if (!manifest.missing().isEmpty() && !choices.allowMissing) {
             throw new AdminException("backup " + source.backup().id()
                     + " is incomplete. Choose another with --backup, or accept the loss with --allow-missing.");
         }

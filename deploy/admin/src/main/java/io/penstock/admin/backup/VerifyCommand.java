@@ -31,7 +31,7 @@ final class VerifyCommand implements Callable<Integer> {
             Manifest manifest = found.manifest();
             context.verify(found.backup(), manifest);
             Context.warnOfGaps(manifest, progress);
-            if (!manifest.gaps().isEmpty()) {
+            if (!manifest.missing().isEmpty()) {
                 throw new AdminException("backup " + found.backup().id() + " is undamaged, but incomplete");
             }
             progress.say("Backup " + found.backup().id() + " is intact: " + Context.summary(manifest));

@@ -63,10 +63,6 @@ class BackupCommandTest {
     }
 
     private String backUp(String time, List<String> missing) throws IOException {
-        return backUp(time, missing, null);
-    }
-
-    private String backUp(String time, List<String> missing, List<String> doubts) throws IOException {
         Backup backup = catalog.begin(Instant.parse(time), "OPERATOR");
         byte[] content = "a tenant's secret ".repeat(8000).getBytes(UTF_8);
         List<Manifest.StreamCopy> streams = new ArrayList<>();
@@ -75,7 +71,7 @@ class BackupCommandTest {
             streams.add(new Manifest.StreamCopy("acct", "local", "ORDERS", time, 5, false, null, part));
         }
         backup.write(
-                new Manifest("OPERATOR", time, List.of(), null, List.of(), null, List.of(), streams, missing, doubts));
+                new Manifest("OPERATOR", time, List.of(), null, List.of(), null, List.of(), streams, missing, null));
         return backup.id();
     }
 
@@ -167,19 +163,6 @@ class BackupCommandTest {
         assertThat(run("backup.key=" + OTHER_KEY + "\nbackup.previous-keys=" + KEY, "verify")
                         .code())
                 .isZero();
-    }
-
-    @Test
-    void aBackupThatMayLackAJobIsIncompleteAndDisplacesNoCompleteOne() throws IOException {
-        String doubt = "account a: a job that A passed to B meanwhile may be in neither copy";
-        String doubtful = backUp("2027-01-02T00:00:00Z", List.of(), List.of(doubt));
-
-        assertRefused(doubt, "verify");
-        assertRefused(doubtful + " is incomplete", "restore");
-        catalog.prune("OPERATOR", 1, _ -> {}, _ -> {});
-        assertThat(catalog.list())
-                .map(entry -> entry.id() + " " + entry.state())
-                .containsExactly(doubtful + " INCOMPLETE", id + " COMPLETE");
     }
 
     @Test

@@ -112,11 +112,13 @@ public final class Catalog {
                     .manifest()
                     .map(manifest -> new Entry(
                             id,
-                            manifest.gaps().isEmpty() ? State.COMPLETE : State.INCOMPLETE,
+                            manifest.missing().isEmpty() ? State.COMPLETE : State.INCOMPLETE,
                             manifest.operator(),
                             manifest.streams().size(),
                             manifest.bytes(),
-                            manifest.gaps().isEmpty() ? "" : manifest.gaps().size() + " missing"))
+                            manifest.missing().isEmpty()
+                                    ? ""
+                                    : manifest.missing().size() + " missing"))
                     .orElseGet(() -> new Entry(id, State.UNFINISHED, header.operator(), 0, 0, ""));
         } catch (AdminException e) {
             return new Entry(id, State.UNREADABLE, null, 0, 0, e.getMessage());

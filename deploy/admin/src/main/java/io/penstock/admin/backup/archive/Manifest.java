@@ -69,12 +69,6 @@ public record Manifest(
         }
     }
 
-    /** What the backup lacks or may lack. Only a backup without gaps is complete. */
-    public List<String> gaps() {
-        return Stream.concat(missing.stream().map(what -> "not in the backup: " + what), doubts.stream())
-                .toList();
-    }
-
     public List<Part> parts() {
         return Stream.of(
                         databases.stream().map(Dump::part),

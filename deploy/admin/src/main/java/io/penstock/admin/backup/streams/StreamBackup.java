@@ -415,7 +415,7 @@ public final class StreamBackup {
                 .toList();
     }
 
-    /** The jobs that may be in no copy. */
+    /** The jobs that may be in no copy. A tenant can cause these, so they do not make the backup incomplete. */
     public List<String> doubts() {
         return List.copyOf(doubts);
     }

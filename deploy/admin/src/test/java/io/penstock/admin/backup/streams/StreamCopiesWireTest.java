@@ -279,7 +279,7 @@ class StreamCopiesWireTest {
     }
 
     @Test
-    void aRingThatStaysBusyIsNamed(@TempDir Path folder) throws IOException {
+    void aRingThatStaysBusyIsNamedAndTheBackupIsNotIncomplete(@TempDir Path folder) throws IOException {
         makeARing();
         afterStreams(folder, Map.of(1, () -> passAJob("a", "A"), 3, () -> passAJob("a", "A")));
         StreamBackup streams = copy(nodes);
