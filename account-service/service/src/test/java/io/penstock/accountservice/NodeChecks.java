@@ -36,7 +36,6 @@ import io.penstock.testkit.ServerProcess;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.inject.Inject;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +61,7 @@ abstract class NodeChecks {
             JetStreamOptions.builder().requestTimeout(LIMIT).build();
 
     private static ServerProcess node;
-    private static Path nodeFolder;
+    static Path nodeFolder;
 
     @Inject
     SystemConnections system;
@@ -472,15 +471,6 @@ abstract class NodeChecks {
                                 && row.at("/change/user_name").asText().equals("deployer"));
             });
         }
-        await("the node forgets the events that the service has confirmed")
-                .atMost(LIMIT)
-                .until(() -> {
-                    try (Stream<Path> files = Files.walk(nodeFolder)) {
-                        return files.noneMatch(file -> file.endsWith("audit-events"));
-                    } catch (UncheckedIOException _) {
-                        return false;
-                    }
-                });
     }
 
     private String storeSystemAccountWithoutAuditEvents() throws InvalidTokenException {
