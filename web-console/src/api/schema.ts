@@ -5430,7 +5430,7 @@ export interface paths {
         put?: never;
         /**
          * Refund unspent money
-         * @description It books the refund. Staff make the bank transfer.
+         * @description It books the refund. Staff make the bank transfer, unless `to_card` is set.
          */
         post: operations["refundCredit"];
         delete?: never;
@@ -8056,6 +8056,17 @@ export interface components {
         CreditPage: {
             data: components["schemas"]["Credit"][];
             page: components["schemas"]["Page"];
+        };
+        CreditRefundRequest: {
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount: number;
+            /** @description For the staff audit log. The tenant does not see it. */
+            note: string;
+            /** @description Billing refunds the tenant's card charges. Otherwise staff make a bank transfer. */
+            to_card?: boolean;
         };
         /**
          * @description ISO 4217 code. Amounts are integers in its minor unit: 2900 USD is $29.00, 2900 JPY is ¥2,900.
@@ -26314,7 +26325,7 @@ export interface operations {
         };
         requestBody: {
             content: {
-                "application/json": components["schemas"]["RefundRequest"];
+                "application/json": components["schemas"]["CreditRefundRequest"];
             };
         };
         responses: {

@@ -8,6 +8,7 @@ import { problemOf, valueOf } from '../lib/typed/reading';
 import { readTime } from '../lib/typed/time';
 import { Button } from '../ui/Button';
 import { ErrorLine } from '../ui/ErrorPanel';
+import { Choice } from '../ui/Field';
 import { Section } from '../ui/Page';
 import { MoneyField, TimeField } from '../ui/TypedFields';
 import { CreditTable } from '../billing/CreditTable';
@@ -117,23 +118,41 @@ function ReverseDialog({ org, credit, onClose }: CreditProps) {
   );
 }
 
+const WAYS = [
+  { value: 'transfer', label: 'By bank transfer' },
+  { value: 'card', label: 'To the card' },
+] as const;
+
 function RefundDialog({ org, credit: { id, remaining, currency }, onClose }: CreditProps) {
   const { amount, field } = useAmount(remaining, currency);
+  const [way, setWay] = useState<'transfer' | 'card'>('transfer');
   return (
     <StaffDialog
       danger
       act="Refund credit"
-      lead={`${money(remaining, currency)} is unspent. Leave enough for this month's invoice, and send the bank transfer yourself. This cannot be undone.`}
+      lead={`${money(remaining, currency)} is unspent. Leave enough for this month's invoice. This cannot be undone.`}
       problem={field.error}
-      content={amount}
+      content={`${amount} ${way}`}
       onClose={onClose}
       send={async (note, header) => {
         const params = { path: { org, credit: id }, header };
-        await api.POST('/v1/staff/tenants/{org}/credits/{credit}/actions/refund', { params, body: { amount, note } });
+        const form = { amount, note, ...(way === 'card' ? { to_card: true } : {}) };
+        await api.POST('/v1/staff/tenants/{org}/credits/{credit}/actions/refund', { params, body: form });
         return `${money(amount, currency)} of credit refunded.`;
       }}
     >
       <MoneyField label="Amount to refund" {...field} />
+      <Choice
+        label="Send it"
+        value={way}
+        options={WAYS}
+        onChange={setWay}
+        help={
+          way === 'card'
+            ? "Billing refunds the tenant's card charges at Stripe."
+            : "Make the transfer yourself. A refund in Stripe's dashboard would be booked on top of it."
+        }
+      />
     </StaffDialog>
   );
 }

@@ -69,6 +69,16 @@ it('refunds what is left of a prepayment', async () => {
   await expectSent(api, `POST /v1${TENANT}/credits/crd_1/actions/refund`, { amount: 2500, note: 'Typo' });
 });
 
+it('refunds credit to the card if staff choose that', async () => {
+  const { api } = asStaff(TENANT, 'prepayment');
+  await press('Refund $25.00');
+  await submit('To the card');
+  await fill('Note', 'Typo');
+  await submit('Refund credit');
+  const form = { amount: 2500, note: 'Typo', to_card: true };
+  await expectSent(api, `POST /v1${TENANT}/credits/crd_1/actions/refund`, form);
+});
+
 function withLateInvoiceAndPrepayment(path: string) {
   const billing = { ...freightBilling(), staff: true, outsider: true };
   billing.invoices = billing.invoices.map((row) => ({ ...row, due_at: '2026-01-02T00:00:00Z' }));

@@ -220,7 +220,7 @@ public class CreditUses {
         }
     }
 
-    /** Books a bank transfer that returns unspent money to the organisation. */
+    /** Books the return of unspent money to the organisation. */
     public CreditView refund(Customer customer, String creditId, long amount, String note) {
         Credits.requireAmount(amount);
         Credit credit = credits.find(customer.orgId, creditId);

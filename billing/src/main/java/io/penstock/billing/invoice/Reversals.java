@@ -193,8 +193,8 @@ public class Reversals {
         }
     }
 
-    /** Books the return of unspent money. Staff make the bank transfer. */
-    public void refundCredit(String orgId, String creditId, long amount, String note) {
+    /** Books the return of unspent money, which the caller or staff send. {@code way} is for the mail, as in "to your card". */
+    public void refundCredit(String orgId, String creditId, long amount, String note, String way) {
         Customer customer = customers.get(orgId);
         uses.refund(customer, creditId, amount, note);
         List<Invoice> open = store.withStatus(orgId, Status.OPEN);
@@ -205,8 +205,7 @@ public class Reversals {
                 orgId,
                 Ids.next("refund"),
                 "We are refunding your credit",
-                "We are returning " + Money.format(amount, customer.currency)
-                        + " of unspent credit by bank transfer.\n");
+                "We are returning " + Money.format(amount, customer.currency) + " of unspent credit " + way + ".\n");
     }
 
     private long withdraw(String orgId, String creditId, long most, Effects effects) {

@@ -30,9 +30,6 @@ import org.jboss.logging.Logger;
 public class Refunds {
     private static final Logger LOG = Logger.getLogger(Refunds.class);
 
-    /** Ends the ledger's memo of a refund that staff did not book. */
-    private static final String AT_THE_PROVIDER = ", made at the card provider";
-
     private final Transactions transactions;
     private final EntityManager entities;
     private final Sql sql;
@@ -108,30 +105,32 @@ public class Refunds {
         }
     }
 
-    /**
-     * Books a bank transfer that returns unspent credit. Money that can go back to a card is refused: only the provider
-     * reports a card's refund, so that it is booked once. Needs the lock.
-     */
-    public void refundCredit(String orgId, String creditId, long amount, String note) {
-        // The refusals of this call come first, and the one below rolls it back.
-        reversals.refundCredit(orgId, creditId, amount, note);
-        String invoiceId = sql.first("select invoice_id from credit where id = ?", Sql.TEXT, creditId)
-                .orElse(null);
-        if (invoiceId == null || !providers.hasCards()) {
-            return;
+    /** Returns unspent credit through the organisation's card charges, first the one that it came from. Needs the lock. */
+    public void refundCreditToCard(String orgId, String creditId, long amount, String note) {
+        // The refusals of this call come first, and those below roll it back.
+        reversals.refundCredit(orgId, creditId, amount, note, "to your card");
+        if (!providers.hasCards()) {
+            throw ProblemException.conflict("Stripe is not configured. Refund the credit by bank transfer.");
         }
-        for (Payment payment : attempts.of(orgId, invoiceId)) {
-            long room = Math.min(amount, payment.amount - payment.refunded);
-            if (payment.isByCard()
-                    && payment.state == Payment.State.SUCCEEDED
-                    && room > 0
-                    && !payment.isHeldByDispute()
-                    && !sql.exists(
-                            "select from payment_refund where payment_id = ? and failed_at is not null", payment.id)) {
-                throw ProblemException.conflict(
-                        "The invoice was paid by card. Refund %s of %s in Stripe's dashboard, and billing takes it from this credit."
-                                .formatted(Money.format(room, payment.currency), payment.reference));
+        long left = amount;
+        for (String id : sql.list("""
+                select p.id from payment p join credit c on c.id = ?2
+                where p.org_id = ?1 and p.kind <> 'BANK_TRANSFER' and p.currency = c.currency and p.refunded < p.amount
+                  and p.state in ('SUCCEEDED', 'RETURNED')
+                order by (p.invoice_id = c.invoice_id
+                  or exists (select from payment_refund where payment_id = p.id and credit_id = c.id)) is true desc,
+                  p.created_at desc, p.id
+                """, Sql.TEXT, orgId, creditId)) {
+            Payment payment = entities.find(Payment.class, id);
+            if (left > 0 && !payment.awaitsInvoice() && !payment.isHeldByDispute()) {
+                long part = Math.min(left, payment.amount - payment.refunded);
+                store(payment, part);
+                left -= part;
             }
+        }
+        if (left > 0) {
+            throw ProblemException.conflict("At most %s can go back to a card. Refund the rest by bank transfer."
+                    .formatted(Money.format(amount - left, customers.get(orgId).currency)));
         }
     }
 
@@ -246,47 +245,22 @@ public class Refunds {
             giveBack(payment);
         }
         long left = coverUnsent(payment, refund.amount());
-        String payout = left == refund.amount() ? payoutOf(payment, left).orElse(null) : null;
         sql.update(
-                "insert into payment_refund (id, org_id, payment_id, amount, reference, created_at, payout)"
-                        + " values (?, ?, ?, ?, ?, ?, ?)",
+                "insert into payment_refund (id, org_id, payment_id, amount, reference, created_at) values (?, ?, ?, ?, ?, ?)",
                 Ids.next("ref"),
                 payment.orgId,
                 payment.id,
                 refund.amount(),
                 refund.reference(),
-                clock.now(),
-                payout);
+                clock.now());
         payment.refunded = Math.min(payment.amount, payment.refunded + left);
-        if (left == 0 || payout != null) {
+        if (left == 0) {
             return;
         }
-        String note = refund.reference() + AT_THE_PROVIDER;
+        String note = refund.reference() + ", made at the card provider";
         long rest =
                 payment.invoiceId == null ? left : invoices.recordRefund(payment.orgId, payment.invoiceId, left, note);
         takeBack(payment, refund.reference(), rest, Reversals.Cause.REFUND, "Refund: " + note);
-    }
-
-    /**
-     * The posting with which staff refunded exactly this amount of a credit that the charge's money can be in. Billing
-     * asked them for a bank transfer, and they have used the provider instead.
-     */
-    private Optional<String> payoutOf(Payment payment, long amount) {
-        return sql.first(
-                """
-                select posting_id from ledger_entry e join credit c on c.id = e.source
-                where e.org_id = ?1 and account = 'CASH' and -e.amount = ?2 and e.currency = ?3
-                  and memo like 'Refund: %' and memo not like '%' || ?4
-                  and (c.invoice_id = ?5 or (c.invoice_id is null and c.granted_by is null))
-                  and not exists (select from payment_refund r where r.org_id = ?1 and payout = posting_id)
-                order by posted_at limit 1
-                """,
-                Sql.TEXT,
-                payment.orgId,
-                amount,
-                payment.currency,
-                AT_THE_PROVIDER,
-                Objects.toString(payment.invoiceId, ""));
     }
 
     /** Books that the provider has taken money that the organisation had no claim to, so that it owes the amount. */

@@ -38,7 +38,7 @@ class Idleness {
      * @param mayExpire the organisation is on the free default plan, unrestricted, and has neither debt nor credit
      * @param usageComplete nothing suggests that usage of the organisation is missing
      * @param activeUntil null if no client was ever seen
-     * @param unpaidSince when an organisation that has never paid its plan's fee reached the end of dunning; otherwise null
+     * @param unpaidSince when an organisation that has never paid anything reached the end of dunning; otherwise null
      */
     public record Report(boolean mayExpire, boolean usageComplete, Instant activeUntil, Instant unpaidSince) {}
 
@@ -79,7 +79,7 @@ class Idleness {
         // The progress is read first, so the hours hold at least what it promises.
         boolean complete = intakeIsCurrent() && !missesUsage(orgId);
         boolean unpaid = standing.state() == Standing.State.PENDING_DELETION
-                && firstPayment.awaited(orgId).isPresent()
+                && firstPayment.isUnpaidStranger(orgId)
                 && !mayMissAPayment(orgId);
         return new Report(
                 mayExpire, complete, activity.activeUntil(orgId).orElse(null), unpaid ? standing.since() : null);

@@ -196,10 +196,14 @@ public class MoneyResource {
             @PathParam("org") String org,
             @PathParam("id") String id,
             @HeaderParam(IdempotencyKey.HEADER) String key,
-            StaffForms.Refund form) {
+            StaffForms.CreditRefund form) {
         return transactions.change(org, () -> {
             keys.once(org, "refund " + id, key, () -> {
-                refunds.refundCredit(org, id, form.amount(), form.note());
+                if (form.toCard()) {
+                    refunds.refundCreditToCard(org, id, form.amount(), form.note());
+                } else {
+                    reversals.refundCredit(org, id, form.amount(), form.note(), "by bank transfer");
+                }
                 return id;
             });
             return credits.view(org, id);

@@ -64,6 +64,13 @@ final class StaffForms {
         }
     }
 
+    record CreditRefund(@NotNull Long amount, String note, Boolean toCard) {
+        CreditRefund {
+            note = clean(note);
+            toCard = Boolean.TRUE.equals(toCard);
+        }
+    }
+
     private static String clean(String note) {
         return Texts.requiredLine("note", note, MAX_NOTE_LENGTH);
     }

@@ -100,6 +100,14 @@ public class FirstPayment {
                         .toList()));
     }
 
+    /** Whether the organisation chose its paid plan alone, and no money of any amount has ever come or is on its way. */
+    public boolean isUnpaidStranger(String orgId) {
+        return subscriptions.row(orgId).selfServed && awaited(orgId).isPresent() && !sql.exists("""
+                        select 1 from ledger_entry where org_id = ?1 and account = 'CASH'
+                        union all select 1 from payment where org_id = ?1 and state <> 'FAILED' limit 1
+                        """, orgId);
+    }
+
     /**
      * As {@link #invoice}, except for a tenant that leaves the plan, got a refund or has disputed a charge. It does nothing
      * while billing is held, because the refusal would roll back the caller's restrictions.
@@ -139,6 +147,7 @@ public class FirstPayment {
 
     /** Staff approve the plan that they assign, unless they move an organisation without approval to a cheaper one. */
     void assigning(Customer customer, SubscriptionRow row, PlanVersion plan) {
+        row.selfServed = false;
         boolean demoted = !isApproved(row)
                 && plan.price(customer.currency) < subscriptions.plan(row).price(customer.currency);
         if (!demoted && !plan.key().equals(row.approvedPlan)) {

@@ -26,6 +26,9 @@ class SubscriptionRow {
     /** The plan that the operator gave the organisation, on which it needs no first payment; or null. */
     String approvedPlan;
 
+    /** Whether the organisation signed up under the rule that deletes it if it never pays, and staff assigned it no plan. */
+    boolean selfServed;
+
     /** Null outside a trial. */
     Instant trialEndsAt;
 

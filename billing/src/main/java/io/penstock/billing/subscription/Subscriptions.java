@@ -64,6 +64,7 @@ public class Subscriptions {
         SubscriptionRow row = new SubscriptionRow();
         row.orgId = customer.orgId;
         row.planKey = plan.key();
+        row.selfServed = customer.initialPlan == null;
         row.openMonth = BillingPeriod.of(now).start();
         entities.persist(row);
         // Usage is kept by the hour and may be older than billing's knowledge of the organisation.

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Developer costs 29.00 USD and includes 100 GB of egress. Pro costs 199.00 and includes 1,000 GB. */
 @QuarkusTest
@@ -203,6 +204,39 @@ class FirstPaymentTest extends PayingTest {
         issue(org, 19_900);
         pass(Duration.ofDays(59));
         assertThat(standing(org)).startsWith("pending_deletion");
+        assertThat(isReportedUnpaid()).isFalse();
+    }
+
+    enum Past {
+        PAID_FOR_A_CHEAPER_PLAN,
+        PAID_A_PART,
+        PAID_AND_WAS_REFUNDED,
+        WAS_MOVED_BY_STAFF,
+        SIGNED_UP_ON_AN_EARLIER_RELEASE
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOrganisationWithAPastIsLeftToStaffAlthoughItsFeeIsMissing(Past past) {
+        choose(past == Past.WAS_MOVED_BY_STAFF ? "pro" : "developer");
+        String first = invoices().getFirst();
+        switch (past) {
+            case PAID_FOR_A_CHEAPER_PLAN -> markPaid(org, first, null).expect(200);
+            case PAID_A_PART -> markPaid(org, first, 100L).expect(200);
+            case PAID_AND_WAS_REFUNDED -> {
+                markPaid(org, first, null).expect(200);
+                staff(org, "/invoices/" + first + "/actions/refund", "{\"amount\":2900,\"note\":\"Asked\"}")
+                        .expect(200);
+            }
+            case WAS_MOVED_BY_STAFF -> assign("developer");
+            case SIGNED_UP_ON_AN_EARLIER_RELEASE ->
+                transactions.change(org.id(), () -> sql.update("update subscription set self_served = default"));
+        }
+        choose("pro");
+        pass(Duration.ofDays(59));
+
+        assertThat(standing(org)).startsWith("pending_deletion");
+        assertThat(awaited().get("missing").asLong()).isPositive();
         assertThat(isReportedUnpaid()).isFalse();
     }
 

@@ -2,7 +2,6 @@ package io.penstock.billing.payment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.billing.invoice.Reversals;
 import io.penstock.billing.ledger.Ledger;
 import io.penstock.billing.ledger.LedgerAccount;
 import io.penstock.billing.payment.stripe.TestingStripe.Delivery;
@@ -32,9 +31,6 @@ class ReturnedMoneyTest extends PayingTest {
 
     @Inject
     Payments payments;
-
-    @Inject
-    Reversals reversals;
 
     private Org org;
     private String card;
@@ -215,8 +211,7 @@ class ReturnedMoneyTest extends PayingTest {
         String voided = issue(org, 5000);
         stripe.beforeAnsweringConfirmations(() -> staff(org, "/invoices/" + voided + "/actions/void", NOTE));
         worker.round();
-        refundCreditAsEarlierReleasesDid(5000);
-        transferred = -5000;
+        refundCreditByTransfer(5000);
 
         stripe.updateDispute(stripe.dispute(card), "lost", false);
         learn(Hooks.IN_ORDER);
@@ -225,42 +220,56 @@ class ReturnedMoneyTest extends PayingTest {
     }
 
     @Test
-    void creditThatCanGoBackToTheCardIsRefundedOnlyAtStripe() {
-        transfer(2900);
-        assertThat(refundCredit(2900).expect(409).toString()).contains("Refund 29.00 USD of pi_");
-        assertThat(creditBalance(org)).isEqualTo(2900);
-
-        stripe.refundInDashboard(card, 2900, "succeeded");
-        learn(Hooks.IN_ORDER);
-        refundCredit(2900).expect(422);
-    }
-
-    @Test
-    void aCreditThatStaffBookedAsRefundedAndPaidOutAtStripeIsBookedOnce() {
-        transfer(1000);
-        refundCreditAsEarlierReleasesDid(1000);
-        stripe.refundInDashboard(card, 300, "succeeded");
-        stripe.refundInDashboard(card, 1000, "succeeded");
-        learn(Hooks.MISSED);
-        assertThat(refunded()).isEqualTo(300);
-
-        stripe.refundInDashboard(card, 1000, "succeeded");
+    void aPayoutByTransferAndAnEqualRefundAtStripeAreBothBooked() {
+        issue(org, -1234);
+        refundCreditByTransfer(1234);
+        stripe.refundInDashboard(card, 1234, "succeeded");
         learn(Hooks.TWICE_AND_BACKWARDS);
-        assertThat(refunded()).isEqualTo(1300);
+
+        assertThat(refunded()).isEqualTo(1234);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void creditGoesBackToTheCardOnce(boolean alsoInDashboard) {
+        transfer(1000);
+        if (alsoInDashboard) {
+            stripe.refundInDashboard(card, 1000, "succeeded");
+        }
+        refundCreditToCard(1000).expect(200);
+        worker.round();
+        learn(Hooks.TWICE_AND_BACKWARDS);
+
+        assertThat(stripe.refunded(card)).containsExactly(1000L);
+        assertThat(creditBalance(org)).isZero();
+        assertThat(refunded()).isZero();
+        assertThat(mails(org, "We are refunding")).singleElement().asString().contains("10.00 USD", "to your card");
     }
 
     @Test
-    void aFailedRefundThatStaffBookAndRepeatAtStripeIsBookedOnce() {
+    void aCardGetsBackNoMoreThanItPaid() {
+        transfer(4000);
+
+        assertThat(refundCreditToCard(4000).expect(409).toString()).contains("At most 29.00 USD");
+        worker.round();
+        assertThat(creditBalance(org)).isEqualTo(4000);
+        assertThat(stripe.refunded(card)).isEmpty();
+    }
+
+    @Test
+    void aFailedRefundIsSentToTheCardAgain() {
         refund(2900).expect(200);
         worker.round();
         stripe.bounceRefunds(card);
         learn(Hooks.IN_ORDER);
 
-        refundCredit(2900).expect(200);
-        stripe.refundInDashboard(card, 2900, "succeeded");
+        refundCreditToCard(2900).expect(200);
+        worker.round();
         learn(Hooks.IN_ORDER);
 
+        assertThat(stripe.kept(card)).isZero();
         assertThat(balance(LedgerAccount.RECEIVABLE)).isZero();
+        assertThat(ownAlerts()).isEmpty();
     }
 
     @ParameterizedTest
@@ -268,7 +277,7 @@ class ReturnedMoneyTest extends PayingTest {
     void aCreditNoteThatIsPaidOutAtStripeIsBookedOnce(boolean staffFirst) {
         issue(org, -1234);
         if (staffFirst) {
-            refundCredit(1234).expect(200);
+            refundCreditToCard(1234).expect(200);
         }
         stripe.refundInDashboard(card, 1234, "succeeded");
         learn(Hooks.IN_ORDER);
@@ -383,17 +392,20 @@ class ReturnedMoneyTest extends PayingTest {
         return transactions.tenant(org.id(), () -> sql.one("select id from credit", Sql.TEXT));
     }
 
-    private Answer refundCredit(long amount) {
-        return staff(org, "/credits/" + credit() + "/actions/refund", "{\"amount\":" + amount + ",\"note\":\"Sent\"}");
+    private Answer refundCredit(long amount, boolean toCard) {
+        return staff(
+                org,
+                "/credits/" + credit() + "/actions/refund",
+                "{\"amount\":%d,\"note\":\"Sent\",\"to_card\":%b}".formatted(amount, toCard));
     }
 
-    /** They did not ask whether the money had come by card. */
-    private void refundCreditAsEarlierReleasesDid(long amount) {
-        String credit = credit();
-        transactions.change(org.id(), () -> {
-            reversals.refundCredit(org.id(), credit, amount, "Sent");
-            return null;
-        });
+    private Answer refundCreditToCard(long amount) {
+        return refundCredit(amount, true);
+    }
+
+    private void refundCreditByTransfer(long amount) {
+        refundCredit(amount, false).expect(200);
+        transferred -= amount;
     }
 
     private void learn(Hooks hooks) {

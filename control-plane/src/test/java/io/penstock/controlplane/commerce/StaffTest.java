@@ -1,5 +1,6 @@
 package io.penstock.controlplane.commerce;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -140,6 +141,20 @@ class StaffTest extends ApiTest {
         String first = "/v1/staff/audit?page[size]=2&org_id=" + tenant.org();
         Answer rest = staff.get(first + "&page[after]=" + staff.get(first).text("page.next"));
         assertThat(rest.body().path("data").findValuesAsText("action")).containsExactly("invoice.voided");
+    }
+
+    @Test
+    void theWayOfACreditsRefundReachesBillingOnlyIfItIsNamed() {
+        billing.on("POST", ".*/actions/refund", call -> TestingBilling.json(200, BillingSamples.sample("Credit")));
+        String path = tenantPath + "/credits/cred_1/actions/refund";
+
+        staff.post(path, Map.of("amount", 5, "note", "n"));
+        staff.post(path, Map.of("amount", 5, "note", "n", "to_card", true));
+
+        assertThat(billing.calls())
+                .filteredOn(call -> call.path().contains(tenant.org() + "/credits/"))
+                .extracting(call -> new String(call.body(), UTF_8))
+                .containsExactly("{\"amount\":5,\"note\":\"n\"}", "{\"amount\":5,\"note\":\"n\",\"to_card\":true}");
     }
 
     @Test

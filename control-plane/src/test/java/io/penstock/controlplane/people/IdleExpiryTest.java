@@ -100,6 +100,19 @@ class IdleExpiryTest extends PlanTest {
         assertThat(warnings()).isEqualTo(2);
     }
 
+    @Test
+    void aHoldKeepsAnOrganisationThatNeverPaid() throws SQLException {
+        report.put("unpaid_since", start.toString());
+        expiry.check(tenant.org(), null, day(1));
+        expiry.check(tenant.org(), null, day(24));
+        PostgresResource.force("update organization set held_since = now() where id = '" + tenant.org() + "'");
+
+        expiry.check(tenant.org(), null, day(31));
+
+        assertThat(warnings()).isEqualTo(2);
+        assertThat(isClosed()).isFalse();
+    }
+
     private void roundsWithoutIdleExpiryOn(int... days) {
         for (int number : days) {
             expiry.round(null, Clock.fixed(day(number), ZoneOffset.UTC));

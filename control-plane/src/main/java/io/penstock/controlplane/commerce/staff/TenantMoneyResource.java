@@ -137,12 +137,14 @@ public class TenantMoneyResource {
     @Endpoint(
             id = "refundCredit",
             summary = "Refund unspent money",
-            description = "It books the refund. Staff make the bank transfer.",
+            description = "It books the refund. Staff make the bank transfer, unless `to_card` is set.",
             parameters = "IdemKey")
     @Returns(schema = "Credit")
     public RestResponse<JsonNode> refundCredit(
-            @PathParam("org") String org, @PathParam("credit") String credit, Body<TenantResource.RefundRequest> body) {
-        TenantResource.RefundRequest form = body.read();
+            @PathParam("org") String org,
+            @PathParam("credit") String credit,
+            Body<TenantResource.CreditRefundRequest> body) {
+        TenantResource.CreditRefundRequest form = body.read();
         String path = changes.path(org, "credits", credit, "actions", "refund");
         return changes.apply(
                 org,

@@ -174,6 +174,19 @@ public class TenantResource {
             @Doc("Of the bank transfer.") @NotBlank @Size(max = 200)
             String reference) {}
 
+    /** How much credit to pay back, and which way. */
+    @Schema(input = true)
+    public record CreditRefundRequest(
+            @Doc("In the minor unit of the currency.") @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class)
+            Long amount,
+
+            @Doc("For the staff audit log. The tenant does not see it.") @NotBlank @Size(max = MAX_NOTE_CHARACTERS)
+            String note,
+
+            @Doc("Billing refunds the tenant's card charges. Otherwise staff make a bank transfer.")
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            Boolean toCard) {}
+
     /** How much to pay back. */
     @Schema(input = true)
     public record RefundRequest(

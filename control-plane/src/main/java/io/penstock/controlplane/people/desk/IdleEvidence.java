@@ -47,7 +47,7 @@ class IdleEvidence {
 
     record IdleSince(Instant time) implements Finding {}
 
-    /** The organisation has never paid its plan's fee, and dunning ended at this time. Activity changes nothing. */
+    /** The organisation has never paid anything, and dunning ended at this time. Activity changes nothing. */
     record UnpaidSince(Instant time) implements Finding {}
 
     /** The organisation does not expire as it is now. */
