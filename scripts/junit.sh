@@ -53,9 +53,12 @@ tagged_tests() { surefire "$(tagged_modules "$1")" -Dtest.included.tags="$1" "${
 tagged_modules() { test_sources -F "@Tag(\"$1\")" | modules_of; }
 
 # Like tagged_tests, but names the classes too: Quarkus builds an application for every test profile that JUnit discovers,
-# even if tags exclude all its tests.
+# even if tags exclude all its tests. It runs this shard's part of the classes. $1: the tag; $2: the suite.
 classes_tagged() {
-  tagged_tests "$1" -Dtest.excluded.tags= -Dtest="$(test_sources -F "@Tag(\"$1\")" | sed 's,.*/,,' | paste -sd, -)"
+  local sources
+  sources=$(test_sources -F "@Tag(\"$1\")" | lines_of_part "$2")
+  surefire "$(modules_of <<<"$sources")" -Dtest.included.tags="$1" -Dtest.excluded.tags= \
+    -Dtest="$(awk -F/ '{ print $NF }' <<<"$sources" | paste -sd, -)"
 }
 
 # $1: classes, as A,B; the rest goes to Maven.
@@ -63,4 +66,4 @@ named_tests() { surefire "$(test_sources -E "class (${1//,/|}) " | modules_of)" 
 
 suite_unit-node() { untagged_tests unit-node; }
 suite_unit-services() { untagged_tests unit-services; }
-suite_generated() { classes_tagged generated; }
+suite_generated() { classes_tagged generated generated; }

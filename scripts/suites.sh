@@ -185,7 +185,7 @@ suite_console-unit() { (cd "$ROOT/web-console" && npm run unit); }
 
 suite_console-browser() { (cd "$ROOT/web-console" && npx playwright test --project=journeys); }
 
-suite_services() { short_lived_nodes; classes_tagged e2e; }
+suite_services() { short_lived_nodes; classes_tagged e2e services; }
 
 suite_connectors() { short_lived_nodes; tagged_tests connectors -Dtest.excluded.tags=; }
 

@@ -14,7 +14,7 @@ test_help() {
   cat <<'HELP'
 Usage: ./penstock test                  the default tier: every module, and four journeys on a real stack
        ./penstock test changed [REF]    what the changes since REF select; by default since the upstream branch or main
-       ./penstock test shard [1-14]     a part of the other suites; CI runs one after the default tier
+       ./penstock test shard [1-18]     a part of the other suites; CI runs one after the default tier
        ./penstock test all              everything, with the suites of ./penstock check; containers and deploy need root
        ./penstock test SUITE ...        these suites; deploy:NAME is the part tests/deploy/NAME.sh,
                                         and containers:NAME is tests/e2e/containers/NAME.containers.ts
