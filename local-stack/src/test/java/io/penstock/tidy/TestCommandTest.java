@@ -149,7 +149,7 @@ class TestCommandTest {
 
     @Test
     void theShardsOfASuiteShareItsTests() throws Exception {
-        assertThat(run("for RUNNING_SHARD in 1 2 3 ''; do seq 4 | lines_of_part e2e | paste -sd, -; done", 0)
+        assertThat(run("for RUNNING_SHARD in 10 17 18 ''; do seq 4 | lines_of_part services | paste -sd, -; done", 0)
                         .lines())
                 .containsExactly("1,4", "2", "3", "1,2,3,4");
         assertThat(run("run_tests shard 5 --list", 0).lines()).containsExactly("wire", "chaos");
