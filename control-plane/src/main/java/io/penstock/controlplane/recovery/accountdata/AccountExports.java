@@ -169,7 +169,7 @@ class AccountExports {
         List<CopyOrder.Link> risks = check.risks(List.of(CopyOrder.ONE_ACCOUNT));
         if (!risks.isEmpty()) {
             throw new IOException("The file is incomplete: " + risks.getFirst().risk()
-                    + ". Export again. If streams feed each other in a ring, stop their publishers first.");
+                    + ". Export again. If streams republish to each other in a ring, stop their publishers first.");
         }
     }
 

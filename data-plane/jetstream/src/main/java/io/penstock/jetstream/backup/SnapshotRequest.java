@@ -25,7 +25,8 @@ public record SnapshotRequest(
     public record Hold(
             @JsonProperty("id") String id,
             @JsonProperty("seconds") int seconds,
-            @JsonProperty("dead_letters") boolean deadLetters) {}
+            @JsonProperty("dead_letters") boolean deadLetters,
+            @JsonProperty("sourced") boolean sourced) {}
 
     /** Bytes of a chunk within its bounds. */
     public int chunk() {

@@ -391,7 +391,10 @@ public final class ConsumerLeader {
             if (receiver != null && receiver.length() <= StreamConfigRules.MAX_NAME && subject.startsWith("$JS.FC.")) {
                 ReceiverNotes.write(context.group(), context.machine(), Subjects.toUtf8(receiver), false);
             }
-            acks.ackAll(Math.min(lastStream(headers), live().deliveredStream()));
+            // Each heartbeat asks again while messages are pending, so the first answer after a hold acknowledges them.
+            if (!context.holds().keepsSourced(context.loop().steady())) {
+                acks.ackAll(Math.min(lastStream(headers), live().deliveredStream()));
+            }
         }
     }
 

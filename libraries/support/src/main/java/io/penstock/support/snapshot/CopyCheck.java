@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the links that a message may have crossed after its receiver was copied and before its sender was. That happens in a
- * ring, when a hold lapses, and when streams are connected, created or deleted during the copy. Moments count the calls.
- * Pure and thread-safe.
+ * ring of republishing, when a hold lapses, and when streams are connected, created or deleted during the copy.
+ * Moments count the calls. Pure and thread-safe.
  */
 public final class CopyCheck {
     private static final long NEVER = Long.MAX_VALUE;
@@ -51,6 +51,10 @@ public final class CopyCheck {
     }
 
     private final Map<String, Map<StreamId, History>> accounts = new HashMap<>();
+
+    /** The moment of the last listing that had each link. */
+    private final Map<Link, Long> lastListed = new HashMap<>();
+
     private long moment;
 
     private Map<StreamId, History> of(String account) {
@@ -67,6 +71,7 @@ public final class CopyCheck {
         listedAccounts.forEach(account -> of(account).values().forEach(stream -> stream.listed.put(moment, UNKNOWN)));
         order.all().forEach(info -> of(order.id(info)).listed.put(moment, info.path("state")));
         for (Link link : order.links()) {
+            lastListed.put(link, moment);
             of(link.sender()).links.add(link);
             of(link.receiver()).links.add(link);
         }
@@ -119,11 +124,14 @@ public final class CopyCheck {
         boolean held = sender.hold != null && sender.heldSince < receiver.copiedAt;
         JsonNode state = sender.copiedAt == NEVER ? sender.now() : sender.copy;
         boolean sent = state.isMissingNode() || last(state) > 0;
+        // A queue may drop what it kept for a source that is removed, also during a hold.
+        boolean stillLinked = sender.listed.lastKey().equals(lastListed.get(link));
         return switch (link.kind()) {
             case MIRROR -> last(state) > last(receiver.copy);
             case REPUBLISH -> sent;
             case DEAD_LETTER -> sent && !(held && sender.hold.deadLetters());
-            case QUEUE -> removedSince(sender, receiver.copiedAt, state);
+            case QUEUE ->
+                !(held && sender.hold.sourced() && stillLinked) && removedSince(sender, receiver.copiedAt, state);
             case REDRIVE -> !held && removedSince(sender, receiver.copiedAt, state);
         };
     }

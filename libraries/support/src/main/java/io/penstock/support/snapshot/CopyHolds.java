@@ -59,7 +59,11 @@ public final class CopyHolds implements AutoCloseable {
     /** Returns whether the hold was in force until now. A node of 0.6 refuses the request. */
     private boolean ask(Hold hold, int seconds) {
         ObjectNode body = JsonNodeFactory.instance.objectNode();
-        body.putObject("hold").put("id", id).put("seconds", seconds).put("dead_letters", hold.stream.deadLetters());
+        body.putObject("hold")
+                .put("id", id)
+                .put("seconds", seconds)
+                .put("dead_letters", hold.stream.deadLetters())
+                .put("sourced", hold.stream.sourced());
         try {
             return leaders.ask(hold.stream.info(), body).path("held").asBoolean();
         } catch (IOException _) {

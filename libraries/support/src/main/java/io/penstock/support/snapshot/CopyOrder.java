@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
  * or interest stream of a mirror. A message that moves meanwhile is then in both copies, and never in neither. Any other
  * mirror comes before its origin, because it catches up after a restore, and would stall if it were ahead.
  *
- * <p>Redrives move against the order, and so do dead letters that close a ring. Their senders are {@link #held}. The
- * {@link CopyCheck} watches the other links that have no order.
+ * <p>Redrives move against the order, and so do the dead letters or the queue's link at which a ring is cut. Their senders
+ * are {@link #held}. The {@link CopyCheck} watches the other links that have no order.
  */
 public final class CopyOrder {
     /** The account of all streams in an order that is for one account. */
@@ -41,8 +41,9 @@ public final class CopyOrder {
      * A stream that needs one of the {@link CopyHolds}.
      *
      * @param deadLetters whether its consumers' dead letters must wait too, and not only redrives from it
+     * @param sourced whether it must keep what its sources and mirrors have taken
      */
-    public record Held(JsonNode info, boolean deadLetters) {}
+    public record Held(JsonNode info, boolean deadLetters, boolean sourced) {}
 
     private record Subjects(String account, String pattern) {}
 
@@ -95,6 +96,9 @@ public final class CopyOrder {
 
     private final Map<Integer, Held> held = new TreeMap<>();
 
+    /** For each stream, the accounts of the held queues from which it takes messages. */
+    private final Map<StreamId, Set<String>> heldOrigins = new HashMap<>();
+
     /**
      * For the streams of one account.
      *
@@ -119,17 +123,21 @@ public final class CopyOrder {
             byAccount.computeIfAbsent(account(i), _ -> new ArrayList<>()).add(i);
             byName.computeIfAbsent(ids.get(i).name, _ -> new ArrayList<>()).add(i);
         }
+        List<Edge> queues = new ArrayList<>();
         List<Edge> weak = new ArrayList<>();
         for (int i = 0; i < infos.size(); i++) {
             for (Edge edge : edgesOf(i)) {
                 link(edge);
-                if (edge.kind != null && !crosses(edge)) {
-                    before.get(edge.second).set(edge.first);
-                } else {
+                if (edge.kind == null || crosses(edge)) {
                     weak.add(edge);
+                } else if (edge.kind == Kind.QUEUE) {
+                    queues.add(edge);
+                } else {
+                    before.get(edge.second).set(edge.first);
                 }
             }
         }
+        queues.forEach(this::addOrHold);
         for (int i = 0; i < infos.size(); i++) {
             if (byAccount.get(account(i)).size() > 1
                     && infos.get(i).at("/state/consumer_count").asInt() > 0) {
@@ -137,8 +145,32 @@ public final class CopyOrder {
             }
         }
         // Those between accounts come last, so that no account can upset the order within another.
-        weak.sort(Comparator.comparing(this::crosses).thenComparing(edge -> edge.kind == null));
-        weak.forEach(this::addUnlessRing);
+        weak.sort(Comparator.comparing(this::crosses)
+                .thenComparing(edge -> edge.kind == null)
+                .thenComparing(edge -> edge.kind == Kind.QUEUE));
+        weak.forEach(this::addOrHold);
+    }
+
+    /** An edge that would close a ring is left out, and its sender is held if that keeps the messages. */
+    private void addOrHold(Edge edge) {
+        if (edge.first == edge.second || addUnlessRing(edge)) {
+            return;
+        }
+        if (edge.kind == Kind.DEAD_LETTER) {
+            hold(edge.first, /* deadLetters= */ true, /* sourced= */ false);
+        } else if (edge.kind == Kind.QUEUE) {
+            hold(edge.first, /* deadLetters= */ false, /* sourced= */ true);
+            heldOrigins
+                    .computeIfAbsent(ids.get(edge.second), _ -> new LinkedHashSet<>())
+                    .add(account(edge.first));
+        }
+    }
+
+    private void hold(int stream, boolean deadLetters, boolean sourced) {
+        held.merge(
+                stream,
+                new Held(infos.get(stream), deadLetters, sourced),
+                (old, _) -> new Held(old.info, old.deadLetters || deadLetters, old.sourced || sourced));
     }
 
     private boolean crosses(Edge edge) {
@@ -226,13 +258,11 @@ public final class CopyOrder {
                 .distinct()
                 .toList();
         for (int receiver : receivers) {
-            held.putIfAbsent(receiver, new Held(infos.get(receiver), false));
+            hold(receiver, /* deadLetters= */ false, /* sourced= */ false);
             Edge edge = new Edge(sender, receiver, Kind.DEAD_LETTER);
             link(edge);
             link(new Edge(receiver, sender, Kind.REDRIVE));
-            if (receiver != sender && !addUnlessRing(edge)) {
-                held.put(sender, new Held(infos.get(sender), true));
-            }
+            addOrHold(edge);
         }
     }
 
@@ -290,7 +320,14 @@ public final class CopyOrder {
         return List.copyOf(held.values());
     }
 
-    /** A depth-first search, which cuts a ring of queues and republishing where it closes. */
+    /** The accounts whose streams must be {@link #held} before this one is copied. */
+    public Set<String> heldBefore(JsonNode info) {
+        Set<String> accounts = new LinkedHashSet<>(heldOrigins.getOrDefault(id(info), Set.of()));
+        accounts.add(accountOf.apply(info));
+        return accounts;
+    }
+
+    /** A depth-first search, which cuts a ring of republishing where it closes. */
     public List<JsonNode> all() {
         record Visit(int stream, Iterator<Integer> earlier) {}
         List<JsonNode> order = new ArrayList<>();

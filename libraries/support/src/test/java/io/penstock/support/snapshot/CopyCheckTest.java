@@ -40,7 +40,7 @@ class CopyCheckTest {
         check.copied(
                 CopyOrder.StreamId.of(CopyOrder.ONE_ACCOUNT, info),
                 info.path("state"),
-                held ? Optional.of(new Held(info, false)) : Optional.empty());
+                held ? Optional.of(new Held(info, false, false)) : Optional.empty());
     }
 
     private List<String> risks() {
@@ -57,6 +57,30 @@ class CopyCheckTest {
         list(true, stream("JOBS", lastJob, 0), stream("DEAD", 1, 0));
 
         assertThat(risks()).hasSize(risks);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, 0", "false, true, 1", "true, false, 1"})
+    void aQueueThatIsCopiedAfterItsSourceIsARiskUnlessItWasHeldAndTheSourceStayed(
+            boolean sourced, boolean stays, int risks) {
+        JsonNode jobs = stream("JOBS", 2, 1);
+        listSource(true, stream("JOBS", 0, 0), stream("TAKER", 0, 0));
+        copy(stream("TAKER", 0, 0), false);
+        check.copied(
+                CopyOrder.StreamId.of(CopyOrder.ONE_ACCOUNT, jobs),
+                jobs.path("state"),
+                Optional.of(new Held(jobs, false, sourced)));
+        listSource(stays, jobs, stream("TAKER", 1, 1));
+
+        assertThat(risks()).hasSize(risks);
+    }
+
+    private void listSource(boolean linked, JsonNode jobs, JsonNode taker) {
+        jobs.withObject("/config").put("retention", "workqueue");
+        if (linked) {
+            taker.withObject("/config").putArray("sources").addObject().put("name", "JOBS");
+        }
+        check.listed(ACCOUNTS, new CopyOrder(List.of(jobs, taker), _ -> List.of()));
     }
 
     @Test

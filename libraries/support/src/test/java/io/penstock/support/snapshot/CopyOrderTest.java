@@ -93,6 +93,33 @@ class CopyOrderTest {
     }
 
     @Test
+    void aRingOfAQueueAndRepublishingIsCutAtTheQueueWhichIsHeld() {
+        String queue = "'name': 'JOBS', 'subjects': ['jobs'], 'retention': 'interest'";
+        String taker = "'name': 'TAKER', 'sources': [{'name': 'JOBS'}], 'republish': {'dest': 'jobs'}";
+        for (CopyOrder order : List.of(of(queue, taker), of(taker, queue))) {
+            assertThat(names(order.all())).containsExactly("TAKER", "JOBS");
+            assertThat(order.held())
+                    .extracting(held -> held.info().at("/config/name").asText() + " " + held.sourced())
+                    .containsExactly("JOBS true");
+        }
+    }
+
+    @Test
+    void aQueueIsHeldBeforeItsReceiverInAnotherAccountIsCopied() {
+        CopyOrder order = ofAccounts(
+                List.of(
+                        new Route("y", "x.API.CONSUMER.>", "x", "$JS.API.CONSUMER.>"),
+                        new Route("y", "back", "x", "back")),
+                "'name': 'x.JOBS', 'subjects': ['back'], 'retention': 'workqueue'",
+                "'name': 'y.TAKER', 'sources': [{'name': 'x.JOBS', 'external': {'api': 'x.API'}}],"
+                        + " 'republish': {'dest': 'back'}");
+
+        assertThat(names(order.all())).containsExactly("y.TAKER", "x.JOBS");
+        assertThat(order.heldBefore(order.all().getFirst())).containsExactlyInAnyOrder("x", "y");
+        assertThat(order.heldBefore(order.all().getLast())).containsExactly("x");
+    }
+
+    @Test
     void importsOrderTheStreamsOfSeveralAccounts() {
         List<Route> routes = List.of(
                 new Route("y", "x.API.CONSUMER.>", "x", "$JS.API.CONSUMER.>"),
@@ -119,17 +146,17 @@ class CopyOrderTest {
                 .containsSubsequence("x.FIRST", "x.SECOND");
     }
 
-    /** A stream's name begins with its account. */
     private static List<String> across(List<Route> routes, String... configs) {
+        return names(ofAccounts(routes, configs).all());
+    }
+
+    /** A stream's name begins with its account. */
+    private static CopyOrder ofAccounts(List<Route> routes, String... configs) {
         List<JsonNode> infos = Stream.of(configs)
                 .map(config -> json("{'config': {" + config + "}}"))
                 .toList();
-        return names(new CopyOrder(
-                        infos,
-                        _ -> List.of(),
-                        info -> info.at("/config/name").asText().substring(0, 1),
-                        routes)
-                .all());
+        return new CopyOrder(
+                infos, _ -> List.of(), info -> info.at("/config/name").asText().substring(0, 1), routes);
     }
 
     @Test

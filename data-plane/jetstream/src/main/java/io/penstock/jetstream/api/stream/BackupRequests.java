@@ -118,7 +118,8 @@ public final class BackupRequests {
                         String.valueOf(hold.id()),
                         stream.group().loop().steady(),
                         TimeUnit.SECONDS.toNanos(hold.seconds()),
-                        hold.deadLetters());
+                        hold.deadLetters(),
+                        hold.sourced());
         Responder.ok(call, SNAPSHOT, JetStreamJson.object().put("held", held));
     }
 

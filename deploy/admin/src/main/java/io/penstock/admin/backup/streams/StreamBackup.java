@@ -237,8 +237,10 @@ public final class StreamBackup {
             List<JsonNode> due = order.all().stream().filter(isDue).toList();
             for (JsonNode info : due) {
                 Place place = where.get(info);
-                if (held.containsKey(place.account)) {
-                    holds.put(place.account, new CopyHolds(held.remove(place.account), this::askLeader));
+                for (String account : order.heldBefore(info)) {
+                    if (held.containsKey(account)) {
+                        holds.put(account, new CopyHolds(held.remove(account), this::askLeader));
+                    }
                 }
                 Optional<Copied> copied = at(place, link -> copyOrNote(place, link, info));
                 Optional<CopyOrder.Held> hold =

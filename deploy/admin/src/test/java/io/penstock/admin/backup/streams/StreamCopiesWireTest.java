@@ -254,10 +254,10 @@ class StreamCopiesWireTest {
                 ",'retention':'workqueue','subjects':['b'],'sources':[{'name':'A','filter_subject':'a'}]");
     }
 
-    private void passAJob(String subject, String sender) throws IOException {
-        long jobs = Long.parseLong(at(sender, "/state/messages"));
+    private void passAJob(String subject, String receiver) throws IOException {
+        long jobs = Long.parseLong(at(receiver, "/state/messages"));
         publish(subject);
-        await().until(() -> Long.parseLong(at(sender, "/state/messages")) == jobs);
+        await().until(() -> Long.parseLong(at(receiver, "/state/messages")) > jobs);
     }
 
     private List<StreamCopy> wholeBackup() throws IOException {
@@ -269,19 +269,32 @@ class StreamCopiesWireTest {
     }
 
     @Test
-    void aJobThatCrossesARingOfQueuesDuringTheBackupIsInIt(@TempDir Path folder) throws IOException {
+    void aJobThatCrossesARingOfQueuesDuringTheBackupIsInItAndTheRingGoesOn(@TempDir Path folder) throws IOException {
         makeARing();
-        afterFirstStream(folder, () -> passAJob("a", "A"));
+        afterFirstStream(folder, () -> {
+            passAJob("a", "B");
+            // The source acknowledges after a second.
+            await().during(Duration.ofSeconds(2))
+                    .until(() -> at("A", "/state/messages").equals("1"));
+        });
 
-        assertThat(wholeBackup())
+        List<StreamCopy> copies = wholeBackup();
+
+        assertThat(copies)
                 .extracting(StreamCopy::name, StreamCopy::messages)
-                .containsExactly(tuple("B", 1L), tuple("A", 0L));
+                .containsExactly(tuple("B", 0L), tuple("A", 1L));
+        await().until(() -> at("A", "/state/messages").equals("0"));
+        assertThat(at("B", "/state/messages")).isEqualTo("1");
+        deleteAll();
+        restore(copies);
+        await().until(() -> at("B", "/state/messages").equals("1"));
     }
 
     @Test
-    void aRingThatStaysBusyIsNamedAndTheBackupIsNotIncomplete(@TempDir Path folder) throws IOException {
-        makeARing();
-        afterStreams(folder, Map.of(1, () -> passAJob("a", "A"), 3, () -> passAJob("a", "A")));
+    void aRingOfRepublishingThatStaysBusyIsNamedAndTheBackupIsNotIncomplete(@TempDir Path folder) throws IOException {
+        stream("CREATE", "A", ",'subjects':['a.*'],'republish':{'src':'a.out','dest':'b.in'}");
+        stream("CREATE", "B", ",'subjects':['b.*'],'republish':{'src':'b.out','dest':'a.in'}");
+        afterStreams(folder, Map.of(1, () -> passAJob("a.out", "B"), 3, () -> passAJob("a.out", "B")));
         StreamBackup streams = copy(nodes);
 
         streams.catchUp(List.of());
