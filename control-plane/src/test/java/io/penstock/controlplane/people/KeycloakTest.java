@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.ApiTest;
+import io.penstock.controlplane.people.identity.ProviderSessions;
 import io.penstock.controlplane.people.identity.UserDirectory;
+import io.penstock.controlplane.people.identity.UserDirectory.State;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.Browser;
 import io.penstock.controlplane.testing.KeycloakProfile;
@@ -28,8 +30,12 @@ import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.keycloak.admin.client.Keycloak;
 import org.keycloak.admin.client.resource.RoleMappingResource;
+import org.keycloak.admin.client.resource.UserResource;
+import org.keycloak.representations.idm.UserRepresentation;
 
 /** Sign-up, sign-in and sign-out with the real identity provider. */
 @Tag("e2e")
@@ -203,6 +209,61 @@ class KeycloakTest extends ApiTest {
         assertThat(tenant.open("/v1/staff/audit").status()).isEqualTo(403);
     }
 
+    @ParameterizedTest(name = "locked out: {0}, disabled: {1}")
+    @CsvSource({"false,false", "true,false", "false,true", "true,true"})
+    void accessEndsWhenTheUserIsDisabledAndNeverByALockout(boolean lockedOut, boolean disabled) throws Exception {
+        String email = registered("lena");
+        UserDirectory directory = bean(UserDirectory.class);
+        String id = directory.findByEmail(email).orElseThrow().id();
+        Browser browser = new Browser(origin);
+        browser.submit(browser.open("/auth/login?redirect=/v1/me"), email, PASSWORD);
+        assertThat(browser.open("/v1/me").status()).isEqualTo(200);
+
+        if (lockedOut) {
+            Await.until(
+                    Duration.ofSeconds(60), () -> !directory.isPassword(id, "wrong") && isLockedOut(id) ? id : null);
+        }
+        if (disabled) {
+            disableAsAdministrator(id);
+        }
+        directory.rename(id, "Lena");
+        directory.changeEmail(id, "new-" + email);
+
+        assertThat(bean(ProviderSessions.class).isEnabled(id)).isEqualTo(!disabled);
+        assertThat(directory.findByEmail("new-" + email).orElseThrow().state())
+                .isEqualTo(disabled ? State.DISABLED : State.ACTIVE);
+        // A check that takes over a second counts from the next call.
+        Await.until(
+                Duration.ofSeconds(20), () -> browser.open("/v1/me").status() == (disabled ? 401 : 200) ? id : null);
+        assertThat(isLockedOut(id)).isEqualTo(lockedOut);
+    }
+
+    @Test
+    void disabledUserDoesNotComeBackBySigningUpAgain() throws Exception {
+        String email = registered("barred");
+        String id = bean(UserDirectory.class).findByEmail(email).orElseThrow().id();
+        disableAsAdministrator(id);
+
+        signup(email, 202);
+
+        assertThat(mail(email, 2).getText()).contains("already").doesNotContain("token=");
+    }
+
+    private boolean isLockedOut(String id) {
+        return Boolean.TRUE.equals(bean(Keycloak.class)
+                .realm("penstock")
+                .attackDetection()
+                .bruteForceUserStatus(id)
+                .get("disabled"));
+    }
+
+    private void disableAsAdministrator(String id) {
+        UserResource user = bean(Keycloak.class).realm("penstock").users().get(id);
+        UserRepresentation changed = user.toRepresentation();
+        changed.setEnabled(false);
+        user.update(changed);
+    }
+
     @Test
     void emptyAddressFindsNobody() throws Exception {
         registered("first");
@@ -225,6 +286,7 @@ class KeycloakTest extends ApiTest {
         directory.delete(id);
         directory.delete(id);
         assertThat(directory.findByEmail(email)).isEmpty();
+        assertThat(bean(ProviderSessions.class).isEnabled(id)).isFalse();
     }
 
     @Test

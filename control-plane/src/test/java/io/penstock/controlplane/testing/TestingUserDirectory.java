@@ -40,7 +40,7 @@ public class TestingUserDirectory implements UserDirectory, ProviderSessions {
     @Override
     public String createUnverified(String email) {
         String id = UUID.randomUUID().toString();
-        byId.put(id, new DirectoryUser(id, email, false));
+        byId.put(id, new DirectoryUser(id, email, State.UNVERIFIED));
         return id;
     }
 
@@ -54,7 +54,7 @@ public class TestingUserDirectory implements UserDirectory, ProviderSessions {
 
     @Override
     public void markVerified(String id) {
-        byId.computeIfPresent(id, (key, user) -> new DirectoryUser(id, user.email(), true));
+        byId.computeIfPresent(id, (key, user) -> new DirectoryUser(id, user.email(), State.ACTIVE));
     }
 
     @Override
@@ -67,7 +67,7 @@ public class TestingUserDirectory implements UserDirectory, ProviderSessions {
 
     @Override
     public void disable(String id) {
-        byId.computeIfPresent(id, (key, user) -> new DirectoryUser(id, user.email(), false));
+        byId.computeIfPresent(id, (key, user) -> new DirectoryUser(id, user.email(), State.UNVERIFIED));
         ended.add(id);
     }
 
@@ -79,7 +79,7 @@ public class TestingUserDirectory implements UserDirectory, ProviderSessions {
 
     /** Makes a user as if somebody had signed up and confirmed. */
     public void add(String id, String email, String password) {
-        byId.put(id, new DirectoryUser(id, email, true));
+        byId.put(id, new DirectoryUser(id, email, State.ACTIVE));
         passwords.put(id, password);
     }
 
@@ -88,7 +88,7 @@ public class TestingUserDirectory implements UserDirectory, ProviderSessions {
 
     @Override
     public void changeEmail(String id, String email) {
-        byId.put(id, new DirectoryUser(id, email, true));
+        byId.put(id, new DirectoryUser(id, email, State.ACTIVE));
     }
 
     @Override

@@ -62,10 +62,28 @@ public class KeycloakDirectory implements UserDirectory {
         return found.stream()
                 .filter(user -> email.equalsIgnoreCase(user.getEmail()))
                 .findFirst()
-                .map(user -> new DirectoryUser(
-                        user.getId(),
-                        user.getEmail(),
-                        Boolean.TRUE.equals(user.isEnabled()) && Boolean.TRUE.equals(user.isEmailVerified())));
+                .map(user -> new DirectoryUser(user.getId(), user.getEmail(), state(user)));
+    }
+
+    private State state(UserRepresentation user) {
+        if (!Boolean.TRUE.equals(user.isEmailVerified())) {
+            return State.UNVERIFIED;
+        }
+        return isDisabled(users(), user) ? State.DISABLED : State.ACTIVE;
+    }
+
+    /**
+     * Some versions of Keycloak show a user as disabled during a lockout, which any stranger can cause. A search's filter
+     * reads the stored flag in all of them. It asks for the disabled, so a user who is renamed meanwhile stays enabled.
+     */
+    static boolean isDisabled(UsersResource users, UserRepresentation shown) {
+        if (Boolean.TRUE.equals(shown.isEnabled())) {
+            return false;
+        }
+        boolean enabled = false;
+        boolean exact = true;
+        return users.search(shown.getUsername(), null, null, null, 0, 1, enabled, true, exact).stream()
+                .anyMatch(user -> shown.getId().equals(user.getId()));
     }
 
     @Override
@@ -134,6 +152,8 @@ public class KeycloakDirectory implements UserDirectory {
     }
 
     private void update(UserRepresentation user, String field, String reason) {
+        // Writing the flag back could disable a user who is locked out, or undo an administrator's change.
+        user.setEnabled(null);
         try {
             users().get(user.getId()).update(user);
         } catch (WebApplicationException refused) {

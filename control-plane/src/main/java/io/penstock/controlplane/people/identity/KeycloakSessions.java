@@ -38,16 +38,10 @@ class KeycloakSessions implements ProviderSessions {
         return isEnabled(clients.shared().realm(realmName), sub);
     }
 
-    /**
-     * A search tells a deleted user from a proxy's 404. Keycloak can also show a user as disabled during a lockout, which
-     * any stranger can cause with wrong passwords.
-     */
+    /** A search tells a deleted user from a proxy's 404. */
     private static boolean isEnabled(RealmResource realm, String sub) {
         return realm.users().search("id:" + sub, 0, 1, true).stream()
-                .anyMatch(user -> Boolean.TRUE.equals(user.isEnabled())
-                        || Boolean.TRUE.equals(realm.attackDetection()
-                                .bruteForceUserStatus(sub)
-                                .get("disabled")));
+                .anyMatch(user -> !KeycloakDirectory.isDisabled(realm.users(), user));
     }
 
     private static Instant passwordSetAt(UserResource user) {

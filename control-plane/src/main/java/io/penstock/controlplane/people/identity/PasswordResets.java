@@ -76,7 +76,8 @@ public class PasswordResets {
         Optional<UserDirectory.DirectoryUser> known = directory.findByEmail(email);
         background.run(
                 "password reset",
-                () -> known.filter(UserDirectory.DirectoryUser::verified).ifPresent(this::send));
+                () -> known.filter(user -> user.state() == UserDirectory.State.ACTIVE)
+                        .ifPresent(this::send));
     }
 
     private void send(UserDirectory.DirectoryUser user) {

@@ -4,8 +4,22 @@ import java.util.Optional;
 
 /** The identity provider's users. Calls block and may fail with any runtime exception. */
 public interface UserDirectory {
-    /** A user there. `verified` users can sign in; the others wait for their code, or are gone. */
-    record DirectoryUser(String id, String email, boolean verified) {}
+    /** A lockout after wrong passwords changes no state. */
+    enum State {
+        /** The user waits for a sign-up's code, or the person has deleted their login. */
+        UNVERIFIED,
+        ACTIVE,
+        /** The provider's administrator has disabled the user, and nobody else may undo that. */
+        DISABLED
+    }
+
+    /** A user there. */
+    record DirectoryUser(String id, String email, State state) {
+        /** Whether the address has a login. A sign-up takes over only a user that is not verified. */
+        public boolean verified() {
+            return state != State.UNVERIFIED;
+        }
+    }
 
     Optional<DirectoryUser> findByEmail(String email);
 

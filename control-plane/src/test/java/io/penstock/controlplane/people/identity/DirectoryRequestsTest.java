@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.people.identity.UserDirectory.DirectoryUser;
+import io.penstock.controlplane.people.identity.UserDirectory.State;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.SampleOf;
 import io.penstock.controlplane.testing.TestingKeycloak;
@@ -48,16 +50,29 @@ class DirectoryRequestsTest {
     }
 
     @Test
-    void aUserIsVerifiedOnlyWhileEnabledAndConfirmed() {
+    void aUserIsActiveOnlyWhileEnabledAndConfirmed() {
         keycloak.on("GET /users", """
                 200 [{'id':'u1','email':'a@x.test','enabled':true,'emailVerified':true},
                      {'id':'u2','email':'b@x.test','enabled':false,'emailVerified':true},
                      {'id':'u3','email':'c@x.test','enabled':true}]""");
 
-        assertThat(directory.findByEmail("A@x.test")).hasValue(new UserDirectory.DirectoryUser("u1", "a@x.test", true));
-        assertThat(directory.findByEmail("b@x.test").orElseThrow().verified()).isFalse();
-        assertThat(directory.findByEmail("c@x.test").orElseThrow().verified()).isFalse();
+        assertThat(directory.findByEmail("A@x.test")).hasValue(new DirectoryUser("u1", "a@x.test", State.ACTIVE));
+        assertThat(directory.findByEmail("b@x.test").orElseThrow().state()).isEqualTo(State.DISABLED);
+        assertThat(directory.findByEmail("c@x.test").orElseThrow().state()).isEqualTo(State.UNVERIFIED);
         assertThat(directory.findByEmail("")).isEmpty();
+    }
+
+    @Test
+    void aLockoutThatKeycloakShowsAsDisabledIsNeitherBelievedNorWrittenBack() {
+        String lockedOut = "{'id':'u1','username':'a@x.test','email':'a@x.test','enabled':false,'emailVerified':true}";
+        keycloak.on("GET /users/u1", "200 " + lockedOut);
+        keycloak.on("GET /users", "200 [" + lockedOut + "]", "200 []");
+
+        assertThat(directory.findByEmail("a@x.test").orElseThrow().state()).isEqualTo(State.ACTIVE);
+        directory.rename("u1", "Ada");
+        assertThat(keycloak.json(UPDATE).hasNonNull("enabled")).isFalse();
+        directory.changeEmail("u1", "new@x.test");
+        assertThat(keycloak.json(UPDATE).hasNonNull("enabled")).isFalse();
     }
 
     @Test
