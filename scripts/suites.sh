@@ -73,7 +73,11 @@ suite_acceptance() {
   on_a_stack 1 acceptance_newest
 }
 
-acceptance_newest() { acceptance "$TERRAFORM" -skip 'TestAccFiveHundredStreams|TestAccThreeNodes|TestAccKilledControlPlane'; }
+acceptance_newest() {
+  local names
+  names=$(sed -n 's/^func \(Test[^(]*\)(.*/\1/p' "$ROOT"/terraform/acceptance/*_test.go | lines_of_part acceptance | paste -sd'|' -)
+  acceptance "$TERRAFORM" -run "^($names)\$" -skip 'TestAccFiveHundredStreams|TestAccThreeNodes|TestAccKilledControlPlane'
+}
 
 suite_terraform() {
   provider_gates; install_terraform; install_old_terraform; install_go_tools; provider_docs
@@ -221,14 +225,14 @@ suite_applications() {
   mvn_run -q -Dquick -f tests/e2e/applications/java/pom.xml compile dependency:build-classpath \
     -DincludeScope=runtime -Dmdep.outputFile=target/classpath
   # Each test signs a tenant up, and a fast machine does that more often than one address may.
-  (cd "$ROOT/tests/e2e" && PENSTOCK_RATE_LIMIT_FACTOR=10 npx playwright test --project=applications)
+  (cd "$ROOT/tests/e2e" && PENSTOCK_RATE_LIMIT_FACTOR=10 npx playwright test --project=applications --shard="$(suite_part applications)")
 }
 
 suite_snippets() {
   install_go_tools; install_nsc; install_browser; install_browser_driver; short_lived_nodes; install_terraform; build_provider
   require python prometheus unzip; need_maven
   PATH=${MAVEN%/*}:$PATH
-  (cd "$ROOT/tests/e2e" && PENSTOCK_RATE_LIMIT_FACTOR=10 npx playwright test --project=snippets)
+  (cd "$ROOT/tests/e2e" && PENSTOCK_RATE_LIMIT_FACTOR=10 npx playwright test --project=snippets --shard="$(suite_part snippets)")
 }
 
 suite_shots() {

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: reads scripts/tiers.txt and chooses the suites of a run.
 
-SHARDS=18
+SHARDS=28
 
 # Prints the rows of a section of the table, without spaces around the cells. $1: the section.
 table_rows() {

@@ -112,7 +112,7 @@ class TestCommandTest {
         assertThat(ran()).isNotEmpty().allMatch(line -> line.contains("seed=42") && !line.endsWith("sample=1"));
 
         Files.delete(root.resolve("ran"));
-        assertThat(run("export TEST_SAMPLE=16; run_tests shard 9", 0)).startsWith("Shard 9 of 18, seed 0.");
+        assertThat(run("export TEST_SAMPLE=16; run_tests shard 9", 0)).startsWith("Shard 9 of 28, seed 0.");
         assertThat(ran()).contains("compile seed=0 sample=1", "generated seed=0 sample=1");
     }
 
@@ -132,7 +132,7 @@ class TestCommandTest {
         run("for name in " + released + "; do test -n \"$(resolve_suites $name)\"; done", 0);
         assertThat(run("run_tests wrie", 2)).contains("there is no suite \"wrie\"");
         assertThat(run("run_tests ''", 2)).contains("is empty");
-        assertThat(run("run_tests shard 19", 2)).contains("from 1 to 18");
+        assertThat(run("run_tests shard 29", 2)).contains("from 1 to 28");
     }
 
     @Test
@@ -152,7 +152,7 @@ class TestCommandTest {
         assertThat(run("for RUNNING_SHARD in 10 17 18 ''; do seq 4 | lines_of_part services | paste -sd, -; done", 0)
                         .lines())
                 .containsExactly("1,4", "2", "3", "1,2,3,4");
-        assertThat(run("run_tests shard 5 --list", 0).lines()).containsExactly("wire", "chaos");
+        assertThat(run("run_tests shard 20 --list", 0).lines()).containsExactly("faults", "operator");
     }
 
     @Test
