@@ -155,8 +155,8 @@ public interface InternalClient {
     }
 
     /**
-     * Whether a push consumer may deliver to this subject. A subscription to everything or to all inboxes only watches, and does
-     * not count. Narrower wildcards do, because a route does not tell a stream from a client.
+     * Whether a push consumer may deliver to this subject: somebody subscribes to just this subject, or one of the account's
+     * streams takes it. Any other subscription with a wildcard only watches.
      *
      * @param group if not empty, only the members of this queue group count
      */
@@ -168,6 +168,9 @@ public interface InternalClient {
     default InternalSubscription watchReceivers(String subject, String group, InterestWatcher watcher) {
         return watchInterest(subject, watcher);
     }
+
+    /** Has the receivers checked again, because this node can learn of another node's stream after its subscription. */
+    default void streamsChanged() {}
 
     /** Whether a push consumer's {@link WorkerLink#PROBE} on this subject gets an answer. */
     default boolean answersProbes(String subject) {

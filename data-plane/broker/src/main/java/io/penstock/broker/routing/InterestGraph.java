@@ -365,12 +365,21 @@ public final class InterestGraph {
         SubjectTree.Match<SubscriptionEntry> match = tree.match(subject);
         return Stream.concat(Stream.<SubscriptionEntry[]>of(match.plain()), Arrays.stream(match.queues()))
                 .flatMap(Arrays::stream)
-                .filter(sub -> group.isEmpty() || group.equals(sub.queue()))
-                .anyMatch(sub -> !isTail(sub) && !sub.isCatchAll() && !coversAllInboxes(sub.pattern()));
+                .filter(sub -> !isTail(sub) && (group.isEmpty() || group.equals(sub.queue())))
+                .anyMatch(sub -> sub.pattern().equals(subject) || standsForStream(sub, subject));
     }
 
-    private static boolean coversAllInboxes(String pattern) {
-        return pattern.startsWith("_INBOX.>") || pattern.startsWith("_INBOX.*");
+    /** A route does not tell a stream from a client, so the catalog decides for other servers. */
+    private static boolean standsForStream(SubscriptionEntry sub, String subject) {
+        if (sub.target() instanceof SubscriptionTarget.Handler handler) {
+            return handler.function().isStream();
+        }
+        return sub.isRemote() && !sub.isCatchAll() && sub.account().streamFor(subject) != null;
+    }
+
+    /** See {@link InternalClient#streamsChanged}. */
+    public void streamsChanged() {
+        watches.lookAgain();
     }
 
     private static boolean isTail(SubscriptionEntry sub) {

@@ -56,6 +56,14 @@ public final class Account {
         access = changed;
     }
 
+    /** See {@link InternalClient#streamsChanged}. */
+    public void streamsChanged() {
+        InternalClient client = access.client();
+        if (client != null) {
+            client.streamsChanged();
+        }
+    }
+
     public StreamDirectory directory() {
         return directory;
     }

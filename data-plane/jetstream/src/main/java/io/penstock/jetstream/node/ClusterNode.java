@@ -9,6 +9,7 @@ import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.LoggedEvents;
 import io.penstock.jetstream.api.cluster.MetadataStreams;
 import io.penstock.jetstream.api.request.AuditEvents;
@@ -352,6 +353,7 @@ public final class ClusterNode implements ClusterMember {
             parts.assignments().assigned(stream);
             parts.balancer().streamChanged(stream);
             streams.changed(stream.account(), stream.stream());
+            hosts.accounts().get(stream.account()).streamsChanged();
             if (stream.request() != null && machine.state().supports(ClusterFeature.SAFE_DEFAULTS)) {
                 hosts.control().execute(() -> audit(stream));
             }
@@ -374,6 +376,7 @@ public final class ClusterNode implements ClusterMember {
             parts.memory().update(account);
             parts.assignments().removed(generation);
             streams.changed(account, stream);
+            hosts.accounts().get(account).streamsChanged();
             api.takeover().streamsChanged(account);
         }
 
@@ -406,6 +409,7 @@ public final class ClusterNode implements ClusterMember {
         @Override
         public void replaced() {
             var _ = followState();
+            hosts.accounts().all().forEach(Account::streamsChanged);
         }
     }
 

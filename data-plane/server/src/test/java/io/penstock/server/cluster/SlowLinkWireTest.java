@@ -28,6 +28,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A consumer has four times {@code max_pending} for a worker that reads a message only now and then. */
 @Tag("wire")
@@ -155,14 +156,21 @@ class SlowLinkWireTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0,a,>,shared", "1,a,*.*,shared", "1,a,_INBOX.>,_INBOX", "0,b,>,shared"})
+    @CsvSource({
+        "0,a,>,shared",
+        "1,a,*.*,shared",
+        "1,a,_INBOX.>,_INBOX",
+        "0,b,>,shared",
+        "1,b,>,shared",
+        "0,a,jobs.>,jobs",
+        "1,a,jobs.*,jobs"
+    })
     void aWatcherTakesNoMessagesWhileTheWorkerIsAway(int nodesAway, String user, String pattern, String prefix)
             throws Exception {
         String name = "away" + nodesAway + user + prefix;
         String subject = prefix + "." + name;
         try (TestingClient observer = nodes.connect(leader, "a");
-                TestingClient watcher = nodes.connect((leader + nodesAway) % 3, user)) {
-            observer.stream(name, "'num_replicas':3");
+                TestingClient watcher = connectAwayFromNewStream(observer, name, nodesAway, user)) {
             Subscription watched = watcher.nats().subscribe(pattern);
             TestingClient.eventually().until(() -> {
                 observer.nats().publish(subject, null);
@@ -193,8 +201,7 @@ class SlowLinkWireTest {
         String name = "grouped" + nodesAway + user;
         String subject = "shared." + name;
         try (TestingClient observer = nodes.connect(leader, "a");
-                TestingClient other = nodes.connect((leader + nodesAway) % 3, user)) {
-            observer.stream(name, "'num_replicas':3");
+                TestingClient other = connectAwayFromNewStream(observer, name, nodesAway, user)) {
             Subscription watched = other.nats().subscribe(subject);
             TestingClient.eventually().until(() -> {
                 observer.nats().publish(subject, null);
@@ -212,6 +219,31 @@ class SlowLinkWireTest {
             assertThat(member.nextMessage(TestingClient.PATIENCE).metaData().deliveredCount())
                     .isOne();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aLaterStreamThatTakesTheDeliverSubjectByAWildcardGetsTheMessages(int node) throws Exception {
+        String origin = "origin" + node;
+        String target = "target" + node;
+        try (TestingClient observer = nodes.connect(node, "a")) {
+            observer.stream(origin, "'num_replicas':3");
+            observer.nats().jetStream().publish(origin, null);
+            observer.require(
+                    "CONSUMER.CREATE." + origin + ".d",
+                    TestingClient.consumerRequest(origin, "d", "'deliver_subject':'" + target + ".in'"));
+
+            observer.require("STREAM.CREATE." + target, "{'name':'%s','subjects':['%<s.>']}".formatted(target));
+
+            observer.await("STREAM.INFO." + target, "/state/messages", 1);
+        }
+    }
+
+    private TestingClient connectAwayFromNewStream(TestingClient admin, String stream, int nodesAway, String user)
+            throws Exception {
+        admin.stream(stream, "'num_replicas':3");
+        int streamLeader = Integer.parseInt(nodes.awaitLeader(0, stream).substring(1));
+        return nodes.connect((streamLeader + nodesAway) % 3, user);
     }
 
     @Test
