@@ -156,7 +156,7 @@ public interface InternalClient {
 
     /**
      * Whether a push consumer may deliver to this subject: somebody subscribes to just this subject, or one of the account's
-     * streams takes it. Any other subscription with a wildcard only watches.
+     * streams or imported services takes it. Any other subscription with a wildcard only watches.
      *
      * @param group if not empty, only the members of this queue group count
      */

@@ -366,15 +366,15 @@ public final class InterestGraph {
         return Stream.concat(Stream.<SubscriptionEntry[]>of(match.plain()), Arrays.stream(match.queues()))
                 .flatMap(Arrays::stream)
                 .filter(sub -> !isTail(sub) && (group.isEmpty() || group.equals(sub.queue())))
-                .anyMatch(sub -> sub.pattern().equals(subject) || standsForStream(sub, subject));
+                .anyMatch(sub -> sub.pattern().equals(subject) || isStreamOrService(sub, subject));
     }
 
     /** A route does not tell a stream from a client, so the catalog decides for other servers. */
-    private static boolean standsForStream(SubscriptionEntry sub, String subject) {
+    private static boolean isStreamOrService(SubscriptionEntry sub, String subject) {
         if (sub.target() instanceof SubscriptionTarget.Handler handler) {
-            return handler.function().isStream();
+            return handler.function().isStream() || handler.scope() == SubscriptionTarget.Scope.NODE;
         }
-        return sub.isRemote() && !sub.isCatchAll() && sub.account().streamFor(subject) != null;
+        return sub.isRemote() && sub.account().streamFor(subject) != null;
     }
 
     /** See {@link InternalClient#streamsChanged}. */
