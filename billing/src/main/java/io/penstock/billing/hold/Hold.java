@@ -27,11 +27,7 @@ public class Hold {
 
     private static final String STATE = "case when " + RESTORED + " then 'HELD' else state end";
 
-    /** No charge that a backup lacks is older than its newest one. The day covers charges that were under way. */
-    private static final String OLDEST_LOST_CHARGE = """
-            greatest('epoch', least(seen_at, coalesce(
-              (select max(created_at) from payment where kind <> 'BANK_TRANSFER'), 'epoch')) - interval '1 day')
-            """;
+    private static final String OLDEST_LOST_CHARGE = oldestLostChargeAmong("true");
 
     private static final String NEW_SERIES = "to_char(clock_timestamp() at time zone 'UTC', 'YYMMDDHH24MISS')";
 
@@ -60,6 +56,26 @@ public class Hold {
      * @param unplacedCharges the card charges that billing last found for organisations that billing does not have
      */
     public record View(State state, Instant heldAt, Instant releasedAt, String problem, List<String> unplacedCharges) {}
+
+    /**
+     * No charge that a backup lacks is older than the newest one that it has, or than the backup itself. The day covers
+     * charges that were under way.
+     */
+    private static String oldestLostChargeAmong(String payments) {
+        return """
+                greatest('epoch', least(seen_at, (
+                  select coalesce(max(created_at), 'epoch') from payment
+                  where kind <> 'BANK_TRANSFER' and reference is not null and %s)) - interval '1 day')
+                """.formatted(payments);
+    }
+
+    /** From when on the provider may have charges of this organisation that the database lacks. */
+    public Instant oldestLostCharge(String orgId) {
+        return sql.one(
+                "select " + oldestLostChargeAmong("org_id = ?") + " from billing_hold",
+                row -> Sql.instant(row, 1),
+                orgId);
+    }
 
     public View view() {
         return sql.one(

@@ -22,12 +22,6 @@ import java.util.Set;
  */
 @ApplicationScoped
 public class ChargeWitness {
-    /** Each charge that billing knows has passed this check, so only later ones can be lost, or one that was under way. */
-    private static final String OLDEST_LOST_CHARGE = """
-            select greatest('epoch', least(now(), coalesce(max(created_at), 'epoch')) - interval '1 day')
-            from payment where kind <> 'BANK_TRANSFER' and org_id = ? and reference is not null
-            """;
-
     private final Transactions transactions;
     private final Sql sql;
     private final Providers providers;
@@ -43,8 +37,7 @@ public class ChargeWitness {
     /** Whether billing knows every charge of this customer, and is not held. */
     boolean allowsCharging(String orgId, String customer) {
         checkAfterAStart();
-        Instant since =
-                transactions.tenant(orgId, () -> sql.one(OLDEST_LOST_CHARGE, row -> Sql.instant(row, 1), orgId));
+        Instant since = transactions.tenant(orgId, () -> hold.oldestLostCharge(orgId));
         lostOf(providers.cards().chargesOf(customer, since)).stream()
                 .findFirst()
                 .ifPresent(this::hold);
