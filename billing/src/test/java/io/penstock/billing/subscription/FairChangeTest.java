@@ -2,6 +2,7 @@ package io.penstock.billing.subscription;
 
 import static io.penstock.billing.catalog.TestingCatalog.version;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.billing.catalog.PricedMeter;
@@ -19,9 +20,13 @@ import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageTotals;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
+import java.io.IOException;
 import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -153,6 +158,43 @@ class FairChangeTest extends InvoicingTest {
         transactions.tenant(org.id(), () -> sql.update("delete from usage_part"));
 
         assertThat(close(month, org).lines().getFirst().quantity()).isEqualTo("30");
+    }
+
+    @Test
+    void thePreviousReleaseLeavesTheClosingOfAMonthToThisOne() throws SQLException {
+        Org org = customer("developer", "US");
+        try (Connection old = Database.connectAsPreviousRelease();
+                Statement statement = old.createStatement()) {
+            old.setAutoCommit(false);
+            statement.execute("set local app.org_id = '" + org.id() + "'");
+
+            assertThat(statement.executeUpdate("update subscription set due_at = now(), open_month = open_month"))
+                    .isOne();
+            assertThatThrownBy(() -> statement.execute("update subscription set open_month = '" + month.end() + "'"))
+                    .hasMessageContaining("a replica of a newer release closes the months");
+            old.rollback();
+
+            assertThat(close(month, org).total()).isPositive();
+        } finally {
+            Database.awaitEndOfPreviousRelease();
+        }
+    }
+
+    /** No replica of this release is connected to another database, as after going back. */
+    @Test
+    void thePreviousReleaseClosesMonthsWhenItRunsAlone() throws SQLException, IOException {
+        try (Connection old = Database.connectAsPreviousReleaseAlone();
+                Statement statement = old.createStatement()) {
+            old.setAutoCommit(false);
+            statement.execute("create table subscription as select now() open_month");
+            statement.execute(
+                    Files.readString(Path.of("src/main/resources/db/migration/V33__newest_release_closes_months.sql")));
+
+            assertThat(statement.executeUpdate("update subscription set open_month = 'infinity'"))
+                    .isOne();
+        } finally {
+            Database.awaitEndOfPreviousRelease();
+        }
     }
 
     @Test

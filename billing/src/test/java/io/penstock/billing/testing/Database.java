@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -60,6 +61,19 @@ public final class Database implements QuarkusTestResourceLifecycleManager {
         Connection connection = connect("billing_app");
         connection.setClientInfo("ApplicationName", "penstock-billing");
         return connection;
+    }
+
+    /** As {@link #connectAsPreviousRelease}, but as the superuser and to an empty database of the same server. */
+    public static Connection connectAsPreviousReleaseAlone() throws SQLException {
+        try (Connection admin = connect("postgres");
+                Statement statement = admin.createStatement();
+                ResultSet port = statement.executeQuery("show port")) {
+            port.next();
+            return DriverManager.getConnection(
+                    "jdbc:postgresql://localhost:" + port.getString(1) + "/template1?ApplicationName=penstock-billing",
+                    "postgres",
+                    PASSWORD);
+        }
     }
 
     /** The server ends a closed connection's process a moment later. */
