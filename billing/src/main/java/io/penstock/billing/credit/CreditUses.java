@@ -66,14 +66,6 @@ public class CreditUses {
                 .toList();
     }
 
-    /** The ids of the credits from credit notes that have exactly this amount left. */
-    public List<String> leftOfCreditNotes(String orgId, long amount) {
-        return credits.usable(orgId, clock.now()).stream()
-                .filter(credit -> credit.origin() == CreditView.Origin.CREDIT_NOTE && credit.remaining == amount)
-                .map(credit -> credit.id)
-                .toList();
-    }
-
     /**
      * As {@link #available(String, Instant)}, after the expired credits that can pay a part of the invoice.
      *

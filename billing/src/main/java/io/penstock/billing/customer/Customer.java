@@ -61,7 +61,7 @@ public class Customer {
     public List<String> emails = List.of();
     public String currency;
 
-    /** Set with the first invoice, credit or paid plan. */
+    /** Set with the first invoice, credit, paid plan or lost dispute. */
     public boolean currencyFixed;
 
     public long profileVersion;

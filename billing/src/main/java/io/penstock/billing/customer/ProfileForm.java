@@ -82,7 +82,8 @@ record ProfileForm(
         }
         if (customer.currencyFixed) {
             throw ProblemException.invalid(
-                    "currency", "it stays " + customer.currency + " after the first paid plan, invoice or credit");
+                    "currency",
+                    "it stays " + customer.currency + " after the first paid plan, invoice, credit or lost dispute");
         }
         customer.currency = wanted;
     }

@@ -18,6 +18,7 @@ import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import java.util.List;
+import java.util.Map;
 
 /** Issued invoices. Methods run in the caller's transaction, and those that write take the organisation's lock. */
 @ApplicationScoped
@@ -171,17 +172,13 @@ public class Invoices {
 
     /**
      * Books money that has already gone back to the card. It comes out of the invoice's unspent excess first, and then
-     * gets a credit note, unless it is exactly what is left of an earlier credit note.
-     * Returns the rest, which the caller must reverse. The caller holds the organisation's lock.
+     * gets a credit note. Returns the rest, which the caller must reverse. The caller holds the organisation's lock.
      */
     public long recordRefund(String orgId, String invoiceId, long amount, String note) {
         Customer customer = customers.get(orgId);
         Invoice invoice = store.get(orgId, invoiceId);
         long left = amount;
         for (String creditId : uses.paidFor(orgId, invoiceId)) {
-            left -= uses.refundedByCard(customer, creditId, left, "Refund: " + note);
-        }
-        for (String creditId : uses.leftOfCreditNotes(orgId, left)) {
             left -= uses.refundedByCard(customer, creditId, left, "Refund: " + note);
         }
         long credited = Math.clamp(refundable(invoice), 0, left);
@@ -222,9 +219,9 @@ public class Invoices {
     }
 
     /** Books a card payment that got no invoice, and its return. The caller holds the organisation's lock. */
-    public void recordReturned(String orgId, String paymentId, long amount) {
-        Customer customer = customers.get(orgId);
-        ledger.transfer(customer, paymentId, "Payment " + paymentId, CASH, RECEIVABLE, amount);
-        ledger.transfer(customer, paymentId, "Payment " + paymentId + " returned", RECEIVABLE, CASH, amount);
+    public void recordReturned(String orgId, String paymentId, long amount, String currency) {
+        String memo = "Payment " + paymentId;
+        ledger.post(orgId, currency, paymentId, memo, Map.of(CASH, amount, RECEIVABLE, -amount));
+        ledger.post(orgId, currency, paymentId, memo + " returned", Map.of(RECEIVABLE, amount, CASH, -amount));
     }
 }

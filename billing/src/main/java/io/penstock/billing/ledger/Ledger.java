@@ -33,6 +33,16 @@ public class Ledger {
 
     /** Posts with the date of a document, so that both fall into the same period. */
     public void post(Customer customer, String source, String memo, Map<LedgerAccount, Long> amounts, Instant at) {
+        post(customer.orgId, customer.currency, source, memo, amounts, at);
+    }
+
+    /** Posts in a currency that need not be the organisation's. */
+    public void post(String orgId, String currency, String source, String memo, Map<LedgerAccount, Long> amounts) {
+        post(orgId, currency, source, memo, amounts, clock.now());
+    }
+
+    private void post(
+            String orgId, String currency, String source, String memo, Map<LedgerAccount, Long> amounts, Instant at) {
         List<LedgerAccount> accounts = List.copyOf(amounts.keySet());
         sql.update(
                 """
@@ -41,15 +51,15 @@ public class Ledger {
                 where amount <> 0
                 """,
                 Ids.next("post"),
-                customer.orgId,
-                customer.currency,
+                orgId,
+                currency,
                 source,
                 memo,
                 at,
                 accounts.stream().map(LedgerAccount::name).toArray(String[]::new),
                 accounts.stream().mapToLong(amounts::get).toArray());
         if (amounts.getOrDefault(LedgerAccount.CASH, 0L) != 0) {
-            moved.fire(new MoneyMoved(customer.orgId));
+            moved.fire(new MoneyMoved(orgId));
         }
     }
 
@@ -58,10 +68,11 @@ public class Ledger {
         post(customer, source, memo, Map.of(debit, amount, credit, -amount));
     }
 
-    /** Debits less credits. */
+    /** Debits less credits, in the organisation's currency. */
     public long balance(String orgId, LedgerAccount account) {
         return sql.first(
-                        "select coalesce(sum(amount), 0) from ledger_entry where org_id = ? and account = ?",
+                        "select coalesce(sum(amount), 0) from ledger_entry join customer using (org_id, currency)"
+                                + " where org_id = ? and account = ?",
                         row -> row.getLong(1),
                         orgId,
                         account)

@@ -14,6 +14,6 @@ public enum LedgerAccount {
     TAX,
     /** The organisation's credit balance. */
     CUSTOMER_CREDIT,
-    /** Credit given away, less what expired unused. */
+    /** Credit given away, less what expired unused, and lost disputes that cannot be invoiced. */
     GOODWILL
 }

@@ -25,6 +25,7 @@ class Disputes {
     private final Providers providers;
     private final Invoices invoices;
     private final Refunds refunds;
+    private final OtherCurrencies otherCurrencies;
     private final Event<MoneyMoved> moved;
 
     Disputes(
@@ -35,6 +36,7 @@ class Disputes {
             Providers providers,
             Invoices invoices,
             Refunds refunds,
+            OtherCurrencies otherCurrencies,
             Event<MoneyMoved> moved) {
         this.transactions = transactions;
         this.entities = entities;
@@ -43,6 +45,7 @@ class Disputes {
         this.providers = providers;
         this.invoices = invoices;
         this.refunds = refunds;
+        this.otherCurrencies = otherCurrencies;
         this.moved = moved;
     }
 
@@ -55,6 +58,7 @@ class Disputes {
         transactions.change(orgId, () -> {
             Payment payment = entities.find(Payment.class, paymentId);
             disputes.forEach(dispute -> book(payment, dispute));
+            otherCurrencies.follow(payment);
             flag(
                     payment,
                     disputes.stream()
@@ -99,7 +103,7 @@ class Disputes {
             payment.failureCode = null;
             payment.reversedAt = null;
             invoices.recordPayment(payment.orgId, payment.invoiceId, amount, reference);
-        } else if (refunds.fitsLedger(payment)) {
+        } else if (!otherCurrencies.include(payment)) {
             String creditId = invoices.recordWithoutInvoice(payment.orgId, payment.id, amount, reference);
             sql.update("update payment_dispute set credit_id = ? where id = ?", creditId, dispute.id());
         }

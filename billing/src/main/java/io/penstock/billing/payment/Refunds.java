@@ -41,6 +41,7 @@ public class Refunds {
     private final Reversals reversals;
     private final CardCollections collections;
     private final Customers customers;
+    private final OtherCurrencies otherCurrencies;
 
     private record Order(String paymentId, Payment.Kind kind, Refund refund) {}
 
@@ -57,7 +58,8 @@ public class Refunds {
             PaymentMails mails,
             Reversals reversals,
             CardCollections collections,
-            Customers customers) {
+            Customers customers,
+            OtherCurrencies otherCurrencies) {
         this.transactions = transactions;
         this.entities = entities;
         this.sql = sql;
@@ -69,6 +71,7 @@ public class Refunds {
         this.reversals = reversals;
         this.collections = collections;
         this.customers = customers;
+        this.otherCurrencies = otherCurrencies;
     }
 
     /**
@@ -136,9 +139,7 @@ public class Refunds {
 
     /** Returns a payment that has no invoice. It was no revenue, so the ledger needs no credit note for it. */
     void giveBack(Payment payment) {
-        if (fitsLedger(payment)) {
-            invoices.recordReturned(payment.orgId, payment.id, payment.amount);
-        }
+        invoices.recordReturned(payment.orgId, payment.id, payment.amount, payment.currency);
         payment.state = Payment.State.RETURNED;
         payment.nextAt = null;
         if (payment.refunded < payment.amount) {
@@ -207,7 +208,9 @@ public class Refunds {
                                 refundId));
             case RefundResult.Failed failed ->
                 transactions.change(orgId, () -> {
-                    fail(entities.find(Payment.class, order.paymentId()), refundId, failed.code());
+                    Payment payment = entities.find(Payment.class, order.paymentId());
+                    fail(payment, refundId, failed.code());
+                    otherCurrencies.follow(payment);
                     return null;
                 });
             case RefundResult.Unknown unknown ->
@@ -235,6 +238,7 @@ public class Refunds {
             }
             // Failures come first, because a later refund may return the same money.
             unknown.forEach(refund -> adopt(payment, refund));
+            otherCurrencies.follow(payment);
             return null;
         });
     }
@@ -265,7 +269,7 @@ public class Refunds {
 
     /** Books that the provider has taken money that the organisation had no claim to, so that it owes the amount. */
     void takeBack(Payment payment, String id, long amount, Reversals.Cause cause, String memo) {
-        if (amount == 0 || !fitsLedger(payment)) {
+        if (amount == 0 || otherCurrencies.include(payment)) {
             return;
         }
         List<String> due = payment.invoiceId != null
@@ -285,11 +289,6 @@ public class Refunds {
                 select credit_id from payment_refund where payment_id = ?1 and credit_id is not null
                 union select credit_id from payment_dispute where payment_id = ?1 and credit_id is not null
                 """, Sql.TEXT, payment.id);
-    }
-
-    /** A payment without an invoice does not fix the organisation's currency. */
-    boolean fitsLedger(Payment payment) {
-        return payment.currency.equals(customers.get(payment.orgId).currency);
     }
 
     /** Counts money that has reached the card towards the refunds that billing has not sent yet. Returns the rest. */
@@ -328,7 +327,7 @@ public class Refunds {
             return;
         }
         LOG.errorf("refund %s of %s failed: %s", refundId, payment.orgId, code);
-        if (fitsLedger(payment)) {
+        if (!otherCurrencies.include(payment)) {
             payment.refunded = Math.max(0, payment.refunded - amount);
             String creditId = invoices.recordFailedRefund(payment.orgId, payment.invoiceId, amount, refundId);
             sql.update("update payment_refund set credit_id = ? where id = ?", creditId, refundId);

@@ -14,11 +14,12 @@ class LedgerChecks {
 
     /**
      * Each part is signed so that the ledger and the documents cancel out. What is billed for a payment without an invoice
-     * is in no invoice's {@code amount_rebilled}, so the entry that carries it is left out.
+     * is in no invoice's {@code amount_rebilled}, so the entry that carries it is left out. So are entries in another
+     * currency than the organisation's, which have no documents.
      */
     private static final String DIFFERENT = """
             with parts (org_id, account, amount) as (
-              select org_id, replace(account, 'CARRIED', 'REVENUE'), amount from ledger_entry
+              select org_id, replace(account, 'CARRIED', 'REVENUE'), amount from ledger_entry join customer using (org_id, currency)
               where account in ('RECEIVABLE', 'REVENUE', 'CARRIED', 'TAX', 'CUSTOMER_CREDIT')
                 and not (account = 'CARRIED' and starts_with(source, 'pay_'))
               union all

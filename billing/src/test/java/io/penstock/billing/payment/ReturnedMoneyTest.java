@@ -55,7 +55,7 @@ class ReturnedMoneyTest extends PayingTest {
 
     @AfterEach
     void theBooksFollowTheMoney() {
-        assertThat(balance(LedgerAccount.CASH)).isEqualTo(stripe.kept(card) + transferred);
+        assertThat(dollars(LedgerAccount.CASH)).isEqualTo(stripe.kept(card) + transferred);
         assertThat(api().get("/staff/reconciliation").expect(200).get("checks"))
                 .filteredOn(check -> check.get("name").asText().startsWith("ledger"))
                 .isNotEmpty()
@@ -272,19 +272,32 @@ class ReturnedMoneyTest extends PayingTest {
         assertThat(ownAlerts()).isEmpty();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aCreditNoteThatIsPaidOutAtStripeIsBookedOnce(boolean staffFirst) {
+    @Test
+    void aCreditNoteThatIsPaidOutAtStripeIsBookedOnce() {
         issue(org, -1234);
-        if (staffFirst) {
-            refundCreditToCard(1234).expect(200);
-        }
+        refundCreditToCard(1234).expect(200);
         stripe.refundInDashboard(card, 1234, "succeeded");
         learn(Hooks.IN_ORDER);
 
         assertThat(creditBalance(org)).isZero();
         assertThat(refunded()).isZero();
         refund(2900).expect(409);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1233, 1234, 1235})
+    void aRefundAtStripeLeavesTheCreditOfACreditNoteWhateverItsAmount(long amount) {
+        issue(org, -1234);
+        stripe.refundInDashboard(card, amount, "succeeded");
+        learn(Hooks.TWICE_AND_BACKWARDS);
+
+        assertThat(creditBalance(org)).isEqualTo(1234);
+        assertThat(refunded()).isEqualTo(amount);
+
+        refundCreditToCard(1234).expect(200);
+        worker.round();
+        assertThat(stripe.refunded(card)).containsExactly(amount, 1234L);
+        assertThat(creditBalance(org)).isZero();
     }
 
     @Test
@@ -378,6 +391,66 @@ class ReturnedMoneyTest extends PayingTest {
                 .containsExactlyInAnyOrder(2900L, 1500L, -1500L);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void aLostDisputeInACurrencyThatWasLeftIsWrittenOffInThatCurrency(Hooks hooks) {
+        chargeANewcomerWhoThenChoosesYen();
+        returnIt();
+        String dispute = stripe.dispute(card);
+        stripe.updateDispute(dispute, "lost", false);
+        learn(hooks);
+        learn(Hooks.MISSED);
+
+        theBooksFollowTheMoney();
+        assertThat(dollars(LedgerAccount.GOODWILL)).isEqualTo(1500);
+        assertThat(balance(LedgerAccount.CASH)).as("yen").isZero();
+        assertThat(api().get(org.path("/billing-profile"))
+                        .expect(200)
+                        .get("currency_fixed")
+                        .asBoolean())
+                .isTrue();
+
+        stripe.updateDispute(dispute, "won", false);
+        learn(hooks);
+        assertThat(dollars(LedgerAccount.GOODWILL)).isZero();
+    }
+
+    @Test
+    void aFailedRefundInACurrencyThatWasLeftIsOwedUntilItIsRepeated() {
+        chargeANewcomerWhoThenChoosesYen();
+        returnIt();
+        stripe.bounceRefunds(card);
+        learn(Hooks.TWICE_AND_BACKWARDS);
+
+        theBooksFollowTheMoney();
+        assertThat(dollars(LedgerAccount.RECEIVABLE)).isEqualTo(-1500);
+        assertThat(creditBalance(org)).isZero();
+
+        stripe.refundInDashboard(card, 1500, "succeeded");
+        learn(Hooks.IN_ORDER);
+        assertThat(dollars(LedgerAccount.RECEIVABLE)).isZero();
+    }
+
+    @Test
+    void aDisputeThatReturnsAChargeInACurrencyThatWasLeftCostsNothing() {
+        chargeANewcomerWhoThenChoosesYen();
+        stripe.updateDispute(stripe.dispute(card, 600), "lost", false);
+        learn(Hooks.IN_ORDER);
+        returnIt();
+
+        assertThat(stripe.refunded(card)).containsExactly(900L);
+        assertThat(transactions.tenant(
+                        org.id(), () -> sql.list("select amount from ledger_entry where account = 'CASH'", Sql.LONG)))
+                .containsExactlyInAnyOrder(1500L, -1500L);
+    }
+
+    private void chargeANewcomerWhoThenChoosesYen() {
+        org = payingOrg();
+        card = addCard(org);
+        chargeWithoutInvoice();
+        completeProfile(org, "JP", "JPY");
+    }
+
     private void chargeWithoutInvoice() {
         assertThat(payments.chargeUpfront(org.id(), "developer", 1500, "Upgrade"))
                 .isInstanceOf(UpfrontCharge.Paid.class);
@@ -446,6 +519,15 @@ class ReturnedMoneyTest extends PayingTest {
 
     private long balance(LedgerAccount account) {
         return transactions.tenant(org.id(), () -> ledger.balance(org.id(), account));
+    }
+
+    private long dollars(LedgerAccount account) {
+        return transactions.tenant(
+                org.id(),
+                () -> sql.one(
+                        "select coalesce(sum(amount), 0) from ledger_entry where currency = 'USD' and account = ?",
+                        Sql.LONG,
+                        account));
     }
 
     private List<String> ownAlerts() {
