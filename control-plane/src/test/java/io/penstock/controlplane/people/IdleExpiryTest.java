@@ -1,10 +1,12 @@
 package io.penstock.controlplane.people;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.controlplane.PlanTest;
 import io.penstock.controlplane.activity.connection.NodeQuestions;
 import io.penstock.controlplane.clients.accountservice.AccountService.LedgerEntry;
+import io.penstock.controlplane.people.desk.ExpiryPolicy;
 import io.penstock.controlplane.people.desk.IdleExpiry;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
@@ -25,6 +27,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,7 +37,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @QuarkusTest
 @TestProfile(QuickProfile.class)
 class IdleExpiryTest extends PlanTest {
-    private static final Duration IDLE_FOR = Duration.ofDays(90);
+    private static final ExpiryPolicy AFTER_90_DAYS = ExpiryPolicy.of(Optional.of("90d"));
+    private static final ExpiryPolicy UNSET = ExpiryPolicy.of(Optional.empty());
+    private static final ExpiryPolicy NEVER = ExpiryPolicy.of(Optional.of("never"));
 
     private final IdleExpiry expiry = bean(IdleExpiry.class);
     private final Instant start = Instant.now().truncatedTo(ChronoUnit.SECONDS);
@@ -59,7 +64,7 @@ class IdleExpiryTest extends PlanTest {
         assertThat(warnings()).isEqualTo(2);
         assertThat(isClosed()).isFalse();
 
-        expiry.round(IDLE_FOR, Clock.fixed(day(121), ZoneOffset.UTC));
+        expiry.round(AFTER_90_DAYS, Clock.fixed(day(121), ZoneOffset.UTC));
 
         assertThat(isClosed()).isTrue();
         assertThat(tenant.api().get(tenant.accountPath()).status()).isEqualTo(404);
@@ -70,18 +75,18 @@ class IdleExpiryTest extends PlanTest {
         report.putAll(Map.of("may_expire", false, "unpaid_since", start.toString()));
         restrict(tenant, "pending_deletion", "stop_all", "payment_overdue");
 
-        roundsWithoutIdleExpiryOn(1, 23);
+        roundsByDefaultOn(1, 23);
         assertThat(bean(MockMailbox.class).getMailsSentTo(tenant.email()))
                 .filteredOn(mail -> mail.getSubject().contains("will be deleted"))
                 .singleElement()
                 .matches(mail -> mail.getText().contains("To keep it, pay them"));
         PostgresResource.force(
                 "update app_user set last_login_at = '" + day(23) + "' where email = '" + tenant.email() + "'");
-        roundsWithoutIdleExpiryOn(24, 30);
+        roundsByDefaultOn(24, 30);
         assertThat(warnings()).isEqualTo(2);
         assertThat(isClosed()).isFalse();
 
-        roundsWithoutIdleExpiryOn(31);
+        roundsByDefaultOn(31);
 
         assertThat(isClosed()).isTrue();
     }
@@ -89,12 +94,12 @@ class IdleExpiryTest extends PlanTest {
     @Test
     void aPaymentEndsTheCountdownAndIdlenessStartsNoneUnlessItIsTurnedOn() {
         report.put("unpaid_since", start.toString());
-        expiry.check(tenant.org(), null, day(1));
-        expiry.check(tenant.org(), null, day(24));
+        expiry.check(tenant.org(), UNSET, day(1));
+        expiry.check(tenant.org(), UNSET, day(24));
         report.remove("unpaid_since");
 
-        expiry.check(tenant.org(), null, day(31));
-        expiry.check(tenant.org(), null, day(400));
+        expiry.check(tenant.org(), UNSET, day(31));
+        expiry.check(tenant.org(), UNSET, day(400));
 
         assertThat(isClosed()).isFalse();
         assertThat(warnings()).isEqualTo(2);
@@ -103,19 +108,72 @@ class IdleExpiryTest extends PlanTest {
     @Test
     void aHoldKeepsAnOrganisationThatNeverPaid() throws SQLException {
         report.put("unpaid_since", start.toString());
-        expiry.check(tenant.org(), null, day(1));
-        expiry.check(tenant.org(), null, day(24));
+        expiry.check(tenant.org(), UNSET, day(1));
+        expiry.check(tenant.org(), UNSET, day(24));
         PostgresResource.force("update organization set held_since = now() where id = '" + tenant.org() + "'");
 
-        expiry.check(tenant.org(), null, day(31));
+        expiry.check(tenant.org(), UNSET, day(31));
 
         assertThat(warnings()).isEqualTo(2);
         assertThat(isClosed()).isFalse();
     }
 
-    private void roundsWithoutIdleExpiryOn(int... days) {
+    @Test
+    void neverEndsTheCountdownOfAnOrganisationThatNeverPaidAndStartsNone() {
+        report.put("unpaid_since", start.toString());
+        expiry.check(tenant.org(), UNSET, day(1));
+        expiry.check(tenant.org(), UNSET, day(24));
+
+        for (int number : List.of(31, 40, 63, 70)) {
+            expiry.round(NEVER, Clock.fixed(day(number), ZoneOffset.UTC));
+        }
+
+        assertThat(isClosed()).isFalse();
+        assertThat(warnings()).isEqualTo(2);
+        assertThat(tenant.api()
+                        .get("/v1/orgs/" + tenant.org() + "/audit-events")
+                        .body()
+                        .toString())
+                .contains("organization.expiry_cancelled");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"90", "6d", "off"})
+    void aShortOrUnreadableIdleTimeIsRefusedByName(String setting) {
+        assertThatThrownBy(() -> ExpiryPolicy.of(Optional.of(setting)))
+                .hasMessageStartingWith("penstock.idle-expiry.after must be at least 7d, never, or unset");
+    }
+
+    @Test
+    void aShareKeepsAnIdleOrganisationButNotOneThatNeverPaid() {
+        Tenant reader = Tenant.signedUp(base, "reader");
+        String export = tenant.api()
+                .post(
+                        tenant.accountPath() + "/exports",
+                        Map.of("name", "orders", "subject", "orders.>", "type", "stream"))
+                .text("id");
+        String key = reader.api().get(reader.accountPath()).text("public_key");
+        String share = tenant.api()
+                .post("/v1/exports/" + export + "/shares", Map.of("target_public_key", key))
+                .text("id");
+        assertThat(reader.api()
+                        .post(
+                                reader.accountPath() + "/imports",
+                                Map.of("name", "orders", "type", "stream", "share_id", share))
+                        .status())
+                .isEqualTo(201);
+        checkOn(91, 114, 121);
+        assertThat(warnings()).isZero();
+
+        report.put("unpaid_since", day(121).toString());
+        checkOn(122, 145, 152);
+
+        assertThat(isClosed()).isTrue();
+    }
+
+    private void roundsByDefaultOn(int... days) {
         for (int number : days) {
-            expiry.round(null, Clock.fixed(day(number), ZoneOffset.UTC));
+            expiry.round(UNSET, Clock.fixed(day(number), ZoneOffset.UTC));
         }
     }
 
@@ -250,7 +308,7 @@ class IdleExpiryTest extends PlanTest {
 
     private void checkOn(int... days) {
         for (int number : days) {
-            expiry.check(tenant.org(), IDLE_FOR, day(number));
+            expiry.check(tenant.org(), AFTER_90_DAYS, day(number));
         }
     }
 

@@ -88,6 +88,7 @@ class IdleEvidence {
         if (closing.isClosed(org) || holds.isHeld(org) || hasBlockedMember(org)) {
             return new Exempt();
         }
+        // An unpaid organisation is suspended, so its shares carry nothing, and any stranger can make one.
         if (!(metered instanceof UnpaidSince) && sharesWithOthers(org)) {
             return new Exempt();
         }

@@ -35,8 +35,6 @@ import org.jboss.logging.Logger;
 @ApplicationScoped
 public class IdleExpiry {
     private static final Logger LOG = Logger.getLogger(IdleExpiry.class);
-    private static final String AFTER = "penstock.idle-expiry.after";
-    private static final Duration MIN_IDLE = Duration.ofDays(7);
 
     /** The time from each warning to the deletion. */
     private static final List<Duration> NOTICE = List.of(Duration.ofDays(30), Duration.ofDays(7));
@@ -45,6 +43,7 @@ public class IdleExpiry {
     private static final Duration MAX_DELAY = Duration.ofDays(7);
 
     private static final Duration CHECK_EVERY = Duration.ofHours(12);
+    private static final Duration RECHECK_AFTER = Duration.ofDays(7);
     private static final Duration RETRY_AFTER = Duration.ofHours(1);
 
     private final Tenancy tenancy;
@@ -56,7 +55,7 @@ public class IdleExpiry {
     private final Audit audit;
     private final Sql sql;
     private final Clock clock;
-    private final Optional<Duration> after;
+    private final ExpiryPolicy configured;
 
     /** {@code reached} are the owners who have the next warning already. Both times are null before the first one. */
     private record Countdown(int warnings, Instant idleSince, Instant nextStepAt, List<String> reached) {
@@ -99,10 +98,7 @@ public class IdleExpiry {
             Audit audit,
             Sql sql,
             Clock clock,
-            @ConfigProperty(name = AFTER) Optional<Duration> after) {
-        if (after.isPresent() && after.get().compareTo(MIN_IDLE) < 0) {
-            throw new IllegalArgumentException(AFTER + " must be at least 7d, or unset. A number alone means seconds.");
-        }
+            @ConfigProperty(name = ExpiryPolicy.SETTING) Optional<String> setting) {
         this.tenancy = tenancy;
         this.evidence = evidence;
         this.clients = clients;
@@ -112,7 +108,7 @@ public class IdleExpiry {
         this.audit = audit;
         this.sql = sql;
         this.clock = clock;
-        this.after = after;
+        this.configured = ExpiryPolicy.of(setting);
     }
 
     /** In the organisation's transaction. Empty unless its owners have been warned. */
@@ -125,13 +121,13 @@ public class IdleExpiry {
     @Scheduled(every = "1h", delayed = "15m", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
     @RunOnVirtualThread
     void round() {
-        round(after.orElse(null), clock);
+        round(configured, clock);
     }
 
-    /** Checks the organisations that are due, for at most ten minutes. {@code idleFor} is null if idle ones never expire. */
-    public void round(Duration idleFor, Clock time) {
+    /** Checks the organisations that are due, for at most ten minutes. */
+    public void round(ExpiryPolicy policy, Clock time) {
         Instant end = time.instant().plus(Duration.ofMinutes(10));
-        String watched = idleFor != null
+        String watched = policy instanceof ExpiryPolicy.UnpaidAndIdle
                 ? "directory_task"
                 : "entitlement where document::jsonb #>> '{standing,state}' = 'pending_deletion'";
         tenancy.worker(() -> sql.update(
@@ -148,7 +144,7 @@ public class IdleExpiry {
                 return;
             }
             try {
-                check(due.get(), idleFor, now);
+                check(due.get(), policy, now);
             } catch (RuntimeException failed) {
                 LOG.warnf("the idleness of %s is checked again later: %s", due.get(), failed.toString());
             }
@@ -156,26 +152,32 @@ public class IdleExpiry {
     }
 
     /** Takes the organisation's next step, if one is due. */
-    public void check(String org, Duration idleFor, Instant now) {
-        IdleEvidence.Finding metered = switch (evidence.fromBilling(org)) {
-            case IdleEvidence.IdleSince _ when idleFor == null -> new IdleEvidence.Exempt();
-            case IdleEvidence.IdleSince idle
-            when !idle.time().plus(idleFor).isAfter(now) -> clients.confirm(org, idle, now);
-            case IdleEvidence.Finding other -> other;
+    public void check(String org, ExpiryPolicy policy, Instant now) {
+        IdleEvidence.Finding metered = switch (policy) {
+            case ExpiryPolicy.Never _ -> new IdleEvidence.Exempt();
+            case ExpiryPolicy.Unpaid _ -> evidence.fromBilling(org);
+            case ExpiryPolicy.UnpaidAndIdle(Duration idleFor) ->
+                switch (evidence.fromBilling(org)) {
+                    case IdleEvidence.IdleSince idle
+                    when !idle.time().plus(idleFor).isAfter(now) -> clients.confirm(org, idle, now);
+                    case IdleEvidence.Finding other -> other;
+                };
         };
-        tenancy.runAs(org, Actors.SYSTEM, scope -> advance(scope, metered, idleFor, now))
+        tenancy.runAs(org, Actors.SYSTEM, scope -> advance(scope, metered, policy, now))
                 .ifPresent(warning -> warn(org, warning, now));
     }
 
     /** Returns the warning that is due. */
-    private Optional<Warning> advance(Scope scope, IdleEvidence.Finding metered, Duration idleFor, Instant now) {
+    private Optional<Warning> advance(Scope scope, IdleEvidence.Finding metered, ExpiryPolicy policy, Instant now) {
         pool.lock(scope.orgId());
         return switch (evidence.withOwnRecords(scope.orgId(), metered)) {
-            case IdleEvidence.IdleSince(Instant since) -> step(scope, Cause.IDLE, since, idleFor, now);
+            case IdleEvidence.IdleSince(Instant since)
+            when policy instanceof ExpiryPolicy.UnpaidAndIdle(Duration idleFor) ->
+                step(scope, Cause.IDLE, since, idleFor, now);
             case IdleEvidence.UnpaidSince(Instant since) -> step(scope, Cause.UNPAID, since, Duration.ZERO, now);
             case IdleEvidence.Unknown _ -> Optional.empty();
-            case IdleEvidence.Exempt _ -> {
-                cancel(scope, countdown(scope.orgId()), now.plus(MIN_IDLE));
+            case IdleEvidence.Exempt _, IdleEvidence.IdleSince _ -> {
+                cancel(scope, countdown(scope.orgId()), now.plus(RECHECK_AFTER));
                 yield Optional.empty();
             }
         };
@@ -189,7 +191,7 @@ public class IdleExpiry {
                         || (countdown.warnings() > 0
                                 && now.isAfter(countdown.nextStepAt().plus(MAX_DELAY))));
         if (outdated || since.plus(grace).isAfter(now)) {
-            cancel(scope, countdown, outdated ? now.plus(CHECK_EVERY) : now.plus(MIN_IDLE));
+            cancel(scope, countdown, outdated ? now.plus(CHECK_EVERY) : now.plus(RECHECK_AFTER));
         } else if (countdown.warnings() > 0 && now.isBefore(countdown.nextStepAt())) {
             store(org, countdown, now.plus(CHECK_EVERY));
         } else if (countdown.warnings() < NOTICE.size()) {
@@ -199,7 +201,7 @@ public class IdleExpiry {
             String detail = cause == Cause.IDLE ? "idle_since" : "unpaid_since";
             audit.success(scope, "organization.expired", "/v1/orgs/" + org, Map.of(detail, ApiJson.format(since)));
             deletion.delete(scope);
-            store(org, Countdown.NONE, now.plus(MIN_IDLE));
+            store(org, Countdown.NONE, now.plus(RECHECK_AFTER));
         }
         return Optional.empty();
     }
