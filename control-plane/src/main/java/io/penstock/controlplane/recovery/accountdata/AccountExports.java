@@ -141,6 +141,7 @@ class AccountExports {
                     continue;
                 }
                 ObjectNode config = plan.config(part, present.get());
+                order.republishersTo(planned).forEach(holds::add);
                 backups.backUp(account, present.get().info(), state -> {
                     check.copied(id.orElseThrow(), state, holds.release(planned));
                     return writer.begin(part.entry(), config, state);
@@ -168,8 +169,7 @@ class AccountExports {
         check.finished(CopyOrder.ONE_ACCOUNT);
         List<CopyOrder.Link> risks = check.risks(List.of(CopyOrder.ONE_ACCOUNT));
         if (!risks.isEmpty()) {
-            throw new IOException("The file is incomplete: " + risks.getFirst().risk()
-                    + ". Export again. If streams republish to each other in a ring, stop their publishers first.");
+            throw new IOException("The file is incomplete: " + risks.getFirst().risk() + ". Export again.");
         }
     }
 

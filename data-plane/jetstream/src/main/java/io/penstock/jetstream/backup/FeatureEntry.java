@@ -165,7 +165,7 @@ final class FeatureEntry {
         if (own.has(UNCONFIRMED)) {
             long last = Archive.number(state, "last_seq");
             Unconfirmed unconfirmed = Unconfirmed.read(own.get(UNCONFIRMED), last);
-            into.unconfirmed(unconfirmed.confirmed(), last, unconfirmed.held());
+            into.unconfirmed(unconfirmed.confirmed(), unconfirmed.imported(), last, unconfirmed.held());
         }
         for (JsonNode source : own.path("sources")) {
             String identity = source.path("identity").asText();

@@ -26,7 +26,9 @@ public record SnapshotRequest(
             @JsonProperty("id") String id,
             @JsonProperty("seconds") int seconds,
             @JsonProperty("dead_letters") boolean deadLetters,
-            @JsonProperty("sourced") boolean sourced) {}
+            @JsonProperty("sourced") boolean sourced,
+            @JsonProperty("republished") boolean republished,
+            @JsonProperty("imported") boolean imported) {}
 
     /** Bytes of a chunk within its bounds. */
     public int chunk() {

@@ -66,7 +66,7 @@ public final class Snapshots {
                 request.noConsumers() ? 0 : saved(machine, machine.consumers()).size();
         StreamStateInfo state = show.apply(frozen, consumers);
         Stream<ArchiveEntry> head = Stream.concat(
-                FeatureEntry.freeze(machine, name, state, Unconfirmed.of(stream), now),
+                FeatureEntry.freeze(machine, name, state, Unconfirmed.of(stream, management), now),
                 request.noConsumers() ? Stream.empty() : consumers(stream, now));
         StreamStateInfo shown =
                 show.apply(frozen, saved(machine, machine.consumers()).size());

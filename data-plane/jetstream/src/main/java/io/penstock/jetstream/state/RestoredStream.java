@@ -74,13 +74,15 @@ public final class RestoredStream {
     }
 
     /** Takes what the receiver lacked at the backup. If this stream is restored alone, the receiver has long had that. */
-    public void unconfirmed(long confirmed, long lastSequence, List<Outbox.Entry> held) {
+    public void unconfirmed(long confirmed, boolean imported, long lastSequence, List<Outbox.Entry> held) {
         StreamConfig config = scratch.config();
         if (scratch.messages().safeRules()
                 && config.republish() != null
                 && config.metadata().containsKey(AWAITS_RESTORE)) {
             long producer = (now ^ (long) config.name().hashCode() << 31) >>> 1 | 1;
-            scratch.features().outbox().restore(producer, confirmed, lastSequence, held);
+            scratch.features()
+                    .outbox()
+                    .restore(producer, confirmed, imported ? confirmed : lastSequence, lastSequence, held);
         }
     }
 

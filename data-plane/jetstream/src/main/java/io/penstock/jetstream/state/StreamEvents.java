@@ -23,6 +23,9 @@ public interface StreamEvents {
     /** A stream that republishes has stored a message. */
     default void toRepublish(Outbox.Entry entry, boolean inOutbox) {}
 
+    /** A message was erased, so no copy of it may stay. */
+    default void erased(long sequence) {}
+
     /** Sequence was used up without holding a message. */
     default void skipped(long sequence) {}
 

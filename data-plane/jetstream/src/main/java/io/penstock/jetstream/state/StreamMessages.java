@@ -242,6 +242,7 @@ final class StreamMessages {
         if (erase) {
             features.archive.erased(sequence);
             features.outbox().erased(sequence);
+            events.erased(sequence);
         }
         removals.removed(cause, sequence);
         expiry.removed(sequence);

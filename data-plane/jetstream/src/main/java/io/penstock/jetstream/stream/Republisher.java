@@ -109,6 +109,8 @@ public final class Republisher implements StreamFeature {
         followOutbox();
         if (!outbox.exists()) {
             begin();
+        } else if (told < outbox.last()) {
+            sendLater();
         }
     }
 
@@ -178,7 +180,7 @@ public final class Republisher implements StreamFeature {
     private boolean sendSlice() {
         followOutbox();
         for (int bytes = 0; running && form != null && account.client() != null; ) {
-            int sent = told < outbox.last() ? tellNext() : 0;
+            int sent = told < outbox.last() && !awaitsImporters() ? tellNext() : 0;
             sent = sent > 0 || paused || window.sent() >= told || !window.hasRoomToCatchUp() ? sent : catchUp();
             if (sent == 0) {
                 break;
@@ -226,8 +228,17 @@ public final class Republisher implements StreamFeature {
         return entry.bytes();
     }
 
+    private boolean awaitsRestore() {
+        return machine.config().metadata().containsKey(RestoredStream.AWAITS_RESTORE);
+    }
+
+    /** An importer's stream is sent a message only once, so what it lacked at a backup waits until all streams are restored. */
+    private boolean awaitsImporters() {
+        return told < outbox.released() && awaitsRestore();
+    }
+
     private boolean awaitsReceiver(Outbox.Entry entry) {
-        if (!machine.config().metadata().containsKey(RestoredStream.AWAITS_RESTORE)) {
+        if (!awaitsRestore()) {
             return false;
         }
         String subject = form.subject(entry.message());

@@ -3,6 +3,7 @@ package io.penstock.support.snapshot;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.support.snapshot.CopyOrder.Held;
+import io.penstock.support.snapshot.CopyOrder.Keep;
 import io.penstock.support.snapshot.CopyOrder.Link;
 import io.penstock.support.snapshot.CopyOrder.StreamId;
 import java.util.ArrayDeque;
@@ -21,8 +22,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the links that a message may have crossed after its receiver was copied and before its sender was. That happens in a
- * ring of republishing, when a hold lapses, and when streams are connected, created or deleted during the copy.
+ * Finds the links that a message may have crossed after its receiver was copied and before its sender was. That happens
+ * when a hold lapses, and when streams are connected, created or deleted during the copy.
  * Moments count the calls. Pure and thread-safe.
  */
 public final class CopyCheck {
@@ -52,8 +53,11 @@ public final class CopyCheck {
 
     private final Map<String, Map<StreamId, History>> accounts = new HashMap<>();
 
-    /** The moment of the last listing that had each link. */
-    private final Map<Link, Long> lastListed = new HashMap<>();
+    /** The moments of the first and the last of some listings in a row. */
+    private record Span(long first, long last) {}
+
+    /** The latest listings that had each link. */
+    private final Map<Link, Span> spans = new HashMap<>();
 
     private long moment;
 
@@ -71,7 +75,10 @@ public final class CopyCheck {
         listedAccounts.forEach(account -> of(account).values().forEach(stream -> stream.listed.put(moment, UNKNOWN)));
         order.all().forEach(info -> of(order.id(info)).listed.put(moment, info.path("state")));
         for (Link link : order.links()) {
-            lastListed.put(link, moment);
+            Span span = spans.get(link);
+            Long previous = of(link.sender()).listed.lowerKey(moment);
+            boolean lasts = span != null && previous != null && span.last == previous;
+            spans.put(link, new Span(lasts ? span.first : moment, moment));
             of(link.sender()).links.add(link);
             of(link.receiver()).links.add(link);
         }
@@ -124,14 +131,15 @@ public final class CopyCheck {
         boolean held = sender.hold != null && sender.heldSince < receiver.copiedAt;
         JsonNode state = sender.copiedAt == NEVER ? sender.now() : sender.copy;
         boolean sent = state.isMissingNode() || last(state) > 0;
-        // A queue may drop what it kept for a source that is removed, also during a hold.
-        boolean stillLinked = sender.listed.lastKey().equals(lastListed.get(link));
+        // The hold may have begun too late for a new link, and a stream keeps nothing for one that is removed.
+        Span span = spans.get(link);
+        boolean heldForLink = held && span.first <= sender.heldSince && span.last == sender.listed.lastKey();
         return switch (link.kind()) {
             case MIRROR -> last(state) > last(receiver.copy);
-            case REPUBLISH -> sent;
-            case DEAD_LETTER -> sent && !(held && sender.hold.deadLetters());
+            case REPUBLISH -> sent && !(heldForLink && sender.hold.keeps(Keep.REPUBLISHED));
+            case DEAD_LETTER -> sent && !(held && sender.hold.keeps(Keep.DEAD_LETTERS));
             case QUEUE ->
-                !(held && sender.hold.sourced() && stillLinked) && removedSince(sender, receiver.copiedAt, state);
+                !(heldForLink && sender.hold.keeps(Keep.SOURCED)) && removedSince(sender, receiver.copiedAt, state);
             case REDRIVE -> !held && removedSince(sender, receiver.copiedAt, state);
         };
     }

@@ -3,6 +3,7 @@ package io.penstock.support.snapshot;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.support.snapshot.CopyOrder.Keep;
 import java.io.IOException;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class CopyHolds implements AutoCloseable {
             Executors.newSingleThreadScheduledExecutor(Thread.ofVirtual().factory());
 
     private static final class Hold {
-        final CopyOrder.Held stream;
+        CopyOrder.Held stream;
         boolean lapsed;
 
         Hold(CopyOrder.Held stream) {
@@ -44,12 +45,21 @@ public final class CopyHolds implements AutoCloseable {
     /** Holds the streams. Call it after their infos were read, and before the account's first stream is copied. */
     public CopyHolds(List<CopyOrder.Held> streams, Leaders leaders) {
         this.leaders = leaders;
-        for (CopyOrder.Held stream : streams) {
-            Hold hold = new Hold(stream);
+        streams.forEach(this::add);
+        var _ = timer.scheduleWithFixedDelay(this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Holds one more stream, or makes a held one keep more. */
+    public synchronized void add(CopyOrder.Held stream) {
+        Hold hold = holds.get(stream.info());
+        if (hold == null) {
+            hold = new Hold(stream);
             holds.put(stream.info(), hold);
             ask(hold, LIFE_SECONDS);
+        } else if (!hold.stream.keeps().containsAll(stream.keeps())) {
+            hold.stream = hold.stream.and(stream);
+            hold.lapsed |= !ask(hold, LIFE_SECONDS);
         }
-        var _ = timer.scheduleWithFixedDelay(this::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS);
     }
 
     private synchronized void renew() {
@@ -62,8 +72,10 @@ public final class CopyHolds implements AutoCloseable {
         body.putObject("hold")
                 .put("id", id)
                 .put("seconds", seconds)
-                .put("dead_letters", hold.stream.deadLetters())
-                .put("sourced", hold.stream.sourced());
+                .put("dead_letters", hold.stream.keeps(Keep.DEAD_LETTERS))
+                .put("sourced", hold.stream.keeps(Keep.SOURCED))
+                .put("republished", hold.stream.keeps(Keep.REPUBLISHED))
+                .put("imported", hold.stream.keeps(Keep.IMPORTED));
         try {
             return leaders.ask(hold.stream.info(), body).path("held").asBoolean();
         } catch (IOException _) {

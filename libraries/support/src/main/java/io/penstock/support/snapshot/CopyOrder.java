@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The order in which streams are copied, since each is frozen at its own moment. Pure.
@@ -25,8 +26,8 @@ import java.util.stream.IntStream;
  * or interest stream of a mirror. A message that moves meanwhile is then in both copies, and never in neither. Any other
  * mirror comes before its origin, because it catches up after a restore, and would stall if it were ahead.
  *
- * <p>Redrives move against the order, and so do the dead letters or the queue's link at which a ring is cut. Their senders
- * are {@link #held}. The {@link CopyCheck} watches the other links that have no order.
+ * <p>Redrives move against the order, and so does the link at which a ring is cut. Their senders are {@link #held}, or
+ * among the {@link #republishersTo} a stream. The {@link CopyCheck} watches the other links that have no order.
  */
 public final class CopyOrder {
     /** The account of all streams in an order that is for one account. */
@@ -37,13 +38,33 @@ public final class CopyOrder {
     /** An import: what is published on some subjects of one account appears in another. */
     public record Route(String from, String subject, String to, String arrivesAs) {}
 
-    /**
-     * A stream that needs one of the {@link CopyHolds}.
-     *
-     * @param deadLetters whether its consumers' dead letters must wait too, and not only redrives from it
-     * @param sourced whether it must keep what its sources and mirrors have taken
-     */
-    public record Held(JsonNode info, boolean deadLetters, boolean sourced) {}
+    /** What a held stream keeps besides the messages that are redriven from it. */
+    public enum Keep {
+        /** What its consumers have stored as dead letters. */
+        DEAD_LETTERS,
+        /** What its sources and mirrors have taken. */
+        SOURCED,
+        /** What it republishes, which the restored stream sends again. */
+        REPUBLISHED,
+        /** The restored stream sends that to other accounts too. */
+        IMPORTED
+    }
+
+    /** A stream that needs one of the {@link CopyHolds}. */
+    public record Held(JsonNode info, Set<Keep> keeps) {
+        public Held(JsonNode info, Keep... keeps) {
+            this(info, Set.of(keeps));
+        }
+
+        public boolean keeps(Keep keep) {
+            return keeps.contains(keep);
+        }
+
+        Held and(Held other) {
+            return new Held(
+                    info, Stream.concat(keeps.stream(), other.keeps.stream()).collect(Collectors.toSet()));
+        }
+    }
 
     private record Subjects(String account, String pattern) {}
 
@@ -99,6 +120,9 @@ public final class CopyOrder {
     /** For each stream, the accounts of the held queues from which it takes messages. */
     private final Map<StreamId, Set<String>> heldOrigins = new HashMap<>();
 
+    /** For each stream, those that republish to it and are copied later. */
+    private final Map<StreamId, List<Held>> republishers = new HashMap<>();
+
     /**
      * For the streams of one account.
      *
@@ -149,6 +173,26 @@ public final class CopyOrder {
                 .thenComparing(edge -> edge.kind == null)
                 .thenComparing(edge -> edge.kind == Kind.QUEUE));
         weak.forEach(this::addOrHold);
+        noteRepublishers();
+    }
+
+    private void noteRepublishers() {
+        List<JsonNode> order = all();
+        Map<StreamId, Integer> places = new HashMap<>();
+        for (int place = 0; place < order.size(); place++) {
+            places.put(id(order.get(place)), place);
+        }
+        for (Link link : links) {
+            if (link.kind == Kind.REPUBLISH && places.get(link.receiver) < places.get(link.sender)) {
+                JsonNode sender = order.get(places.get(link.sender));
+                republishers
+                        .computeIfAbsent(link.receiver, _ -> new ArrayList<>())
+                        .add(
+                                link.sender.account.equals(link.receiver.account)
+                                        ? new Held(sender, Keep.REPUBLISHED)
+                                        : new Held(sender, Keep.REPUBLISHED, Keep.IMPORTED));
+            }
+        }
     }
 
     /** An edge that would close a ring is left out, and its sender is held if that keeps the messages. */
@@ -157,20 +201,17 @@ public final class CopyOrder {
             return;
         }
         if (edge.kind == Kind.DEAD_LETTER) {
-            hold(edge.first, /* deadLetters= */ true, /* sourced= */ false);
+            hold(edge.first, Keep.DEAD_LETTERS);
         } else if (edge.kind == Kind.QUEUE) {
-            hold(edge.first, /* deadLetters= */ false, /* sourced= */ true);
+            hold(edge.first, Keep.SOURCED);
             heldOrigins
                     .computeIfAbsent(ids.get(edge.second), _ -> new LinkedHashSet<>())
                     .add(account(edge.first));
         }
     }
 
-    private void hold(int stream, boolean deadLetters, boolean sourced) {
-        held.merge(
-                stream,
-                new Held(infos.get(stream), deadLetters, sourced),
-                (old, _) -> new Held(old.info, old.deadLetters || deadLetters, old.sourced || sourced));
+    private void hold(int stream, Keep... keeps) {
+        held.merge(stream, new Held(infos.get(stream), keeps), Held::and);
     }
 
     private boolean crosses(Edge edge) {
@@ -258,7 +299,7 @@ public final class CopyOrder {
                 .distinct()
                 .toList();
         for (int receiver : receivers) {
-            hold(receiver, /* deadLetters= */ false, /* sourced= */ false);
+            hold(receiver);
             Edge edge = new Edge(sender, receiver, Kind.DEAD_LETTER);
             link(edge);
             link(new Edge(receiver, sender, Kind.REDRIVE));
@@ -325,6 +366,14 @@ public final class CopyOrder {
         Set<String> accounts = new LinkedHashSet<>(heldOrigins.getOrDefault(id(info), Set.of()));
         accounts.add(accountOf.apply(info));
         return accounts;
+    }
+
+    /**
+     * The streams that republish to this one and are copied later. Hold them just before this one is copied, because a restore
+     * repeats what they republish in between.
+     */
+    public List<Held> republishersTo(JsonNode info) {
+        return republishers.getOrDefault(id(info), List.of());
     }
 
     /** A depth-first search, which cuts a ring of republishing where it closes. */

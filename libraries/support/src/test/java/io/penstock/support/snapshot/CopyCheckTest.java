@@ -40,7 +40,7 @@ class CopyCheckTest {
         check.copied(
                 CopyOrder.StreamId.of(CopyOrder.ONE_ACCOUNT, info),
                 info.path("state"),
-                held ? Optional.of(new Held(info, false, false)) : Optional.empty());
+                held ? Optional.of(new Held(info)) : Optional.empty());
     }
 
     private List<String> risks() {
@@ -69,10 +69,31 @@ class CopyCheckTest {
         check.copied(
                 CopyOrder.StreamId.of(CopyOrder.ONE_ACCOUNT, jobs),
                 jobs.path("state"),
-                Optional.of(new Held(jobs, false, sourced)));
+                Optional.of(sourced ? new Held(jobs, CopyOrder.Keep.SOURCED) : new Held(jobs)));
         listSource(stays, jobs, stream("TAKER", 1, 1));
 
         assertThat(risks()).hasSize(risks);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true, 0", "false, true, 1", "true, false, 1"})
+    void aHoldCoversRepublishingOnlyIfTheLinkLastedFromBeforeItToTheEnd(boolean atFirst, boolean atLast, int risks) {
+        JsonNode sender = stream("SENDER", 1, 1);
+        listRepublishing(atFirst, stream("SENDER", 0, 0), stream("TAKER", 0, 0));
+        copy(stream("TAKER", 0, 0), false);
+        check.copied(
+                CopyOrder.StreamId.of(CopyOrder.ONE_ACCOUNT, sender),
+                sender.path("state"),
+                Optional.of(new Held(sender, CopyOrder.Keep.REPUBLISHED)));
+        listRepublishing(atLast, sender, stream("TAKER", 1, 1));
+
+        assertThat(risks()).hasSize(risks);
+    }
+
+    private void listRepublishing(boolean linked, JsonNode sender, JsonNode taker) {
+        sender.withObject("/config/republish").put("dest", linked ? "taken" : "other");
+        taker.withObject("/config").putArray("subjects").add("taken");
+        check.listed(ACCOUNTS, new CopyOrder(List.of(sender, taker), _ -> List.of()));
     }
 
     private void listSource(boolean linked, JsonNode jobs, JsonNode taker) {

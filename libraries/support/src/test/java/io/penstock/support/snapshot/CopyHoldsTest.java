@@ -17,7 +17,7 @@ class CopyHoldsTest {
     }
 
     private boolean hasLasted(CopyHolds.Leaders leaders) {
-        try (CopyHolds holds = new CopyHolds(List.of(new CopyOrder.Held(info, false, false)), leaders)) {
+        try (CopyHolds holds = new CopyHolds(List.of(new CopyOrder.Held(info)), leaders)) {
             return holds.release(info).isPresent();
         }
     }
@@ -35,7 +35,7 @@ class CopyHoldsTest {
     @Test
     void aCopyThatBreaksOffEndsItsHolds() {
         List<Integer> seconds = new ArrayList<>();
-        new CopyHolds(List.of(new CopyOrder.Held(info, false, false)), (_, body) -> {
+        new CopyHolds(List.of(new CopyOrder.Held(info)), (_, body) -> {
                     seconds.add(body.at("/hold/seconds").asInt());
                     return held(true);
                 })

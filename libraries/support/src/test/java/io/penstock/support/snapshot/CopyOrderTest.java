@@ -88,7 +88,8 @@ class CopyOrderTest {
                 "'name': 'OTHER'");
         assertThat(names(order.all())).containsExactly("RETRY", "JOBS", "OTHER");
         assertThat(order.held())
-                .extracting(held -> held.info().at("/config/name").asText() + " " + held.deadLetters())
+                .extracting(
+                        held -> held.info().at("/config/name").asText() + " " + held.keeps(CopyOrder.Keep.DEAD_LETTERS))
                 .containsExactly("RETRY false", "JOBS true");
     }
 
@@ -99,7 +100,8 @@ class CopyOrderTest {
         for (CopyOrder order : List.of(of(queue, taker), of(taker, queue))) {
             assertThat(names(order.all())).containsExactly("TAKER", "JOBS");
             assertThat(order.held())
-                    .extracting(held -> held.info().at("/config/name").asText() + " " + held.sourced())
+                    .extracting(
+                            held -> held.info().at("/config/name").asText() + " " + held.keeps(CopyOrder.Keep.SOURCED))
                     .containsExactly("JOBS true");
         }
     }

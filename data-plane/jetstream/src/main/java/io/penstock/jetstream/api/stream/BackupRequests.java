@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.consumer.ConsumerTiers;
 import io.penstock.jetstream.api.consumer.SourcingConsumers;
@@ -24,6 +25,8 @@ import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.DeliverRights;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.ListRules;
+import io.penstock.jetstream.consumer.context.CopyHolds;
+import io.penstock.jetstream.consumer.context.RepublishTail;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
@@ -32,6 +35,7 @@ import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.index.LayoutBound;
+import io.penstock.jetstream.stream.Republisher;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -112,14 +116,21 @@ public final class BackupRequests {
 
     private static void hold(ApiCall call, StreamLeader stream, SnapshotRequest.Hold hold) {
         Calls.expectManagement(call);
-        boolean held = stream.ledConsumers()
-                .holds()
-                .set(
-                        String.valueOf(hold.id()),
-                        stream.group().loop().steady(),
-                        TimeUnit.SECONDS.toNanos(hold.seconds()),
-                        hold.deadLetters(),
-                        hold.sourced());
+        CopyHolds holds = stream.ledConsumers().holds();
+        GroupLoop loop = stream.group().loop();
+        String id = String.valueOf(hold.id());
+        long nanos = TimeUnit.SECONDS.toNanos(hold.seconds());
+        boolean held = holds.set(id, loop.steady(), nanos, hold.deadLetters(), hold.sourced());
+        if (hold.republished() && nanos > 0) {
+            Republisher republisher = stream.feature(Republisher.class);
+            long confirmed = republisher == null ? 0 : republisher.confirmed();
+            RepublishTail tail = holds.tail(id, () -> new RepublishTail(stream.account(), stream.machine(), confirmed));
+            if (hold.imported()) {
+                tail.reachImporters();
+            }
+            // A copier that dies must not leave the tail's memory taken.
+            var _ = loop.schedule(nanos, () -> holds.expire(loop.steady()));
+        }
         Responder.ok(call, SNAPSHOT, JetStreamJson.object().put("held", held));
     }
 

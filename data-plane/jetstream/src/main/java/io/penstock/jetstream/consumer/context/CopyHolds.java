@@ -1,7 +1,9 @@
 package io.penstock.jetstream.consumer.context;
 
+import io.penstock.jetstream.state.resend.Outbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The backups and exports that have yet to copy one stream. Meanwhile the stream keeps its redriven dead letters, because
@@ -12,7 +14,19 @@ public final class CopyHolds {
     /** The cause that a waiting redrive or dead letter shows. */
     public static final String CAUSE = "it waits until a backup or export has copied stream ";
 
-    private record Hold(String id, long until, boolean deadLetters, boolean sourced) {}
+    private static final class Hold {
+        final String id;
+        long until;
+        boolean deadLetters;
+        boolean sourced;
+
+        /** Null unless a stream that this one republishes to was copied first. */
+        RepublishTail tail;
+
+        Hold(String id) {
+            this.id = id;
+        }
+    }
 
     private final List<Hold> holds = new ArrayList<>(0);
 
@@ -23,12 +37,63 @@ public final class CopyHolds {
      * @param sourced whether the stream also keeps the messages that its sources and mirrors have stored
      */
     public boolean set(String id, long now, long nanos, boolean deadLetters, boolean sourced) {
-        holds.removeIf(hold -> hold.until - now <= 0);
-        boolean held = holds.removeIf(hold -> hold.id.equals(id));
-        if (nanos > 0) {
-            holds.add(new Hold(id, now + nanos, deadLetters, sourced));
+        expire(now);
+        Hold hold = find(id);
+        boolean held = hold != null && (hold.tail == null || hold.tail.isWhole());
+        if (hold == null) {
+            hold = new Hold(id);
+            holds.add(hold);
         }
+        hold.until = now + nanos;
+        hold.deadLetters = deadLetters;
+        hold.sourced = sourced;
+        expire(now);
         return held;
+    }
+
+    private Hold find(String id) {
+        return holds.stream().filter(hold -> hold.id.equals(id)).findAny().orElse(null);
+    }
+
+    /** The tail of a hold that is in force. The first call begins it. */
+    public RepublishTail tail(String id, Supplier<RepublishTail> begin) {
+        Hold hold = find(id);
+        if (hold.tail == null) {
+            hold.tail = begin.get();
+        }
+        return hold.tail;
+    }
+
+    /** The tails that lack nothing. */
+    public List<RepublishTail> tails() {
+        return holds.stream()
+                .map(hold -> hold.tail)
+                .filter(tail -> tail != null && tail.isWhole())
+                .toList();
+    }
+
+    /** The stream has stored a message that it republishes. */
+    public void republished(Outbox.Entry entry) {
+        for (int i = 0; i < holds.size(); i++) {
+            if (holds.get(i).tail != null) {
+                holds.get(i).tail.add(entry);
+            }
+        }
+    }
+
+    public void erased(long sequence) {
+        tails().forEach(tail -> tail.erased(sequence));
+    }
+
+    public void expire(long now) {
+        holds.removeIf(hold -> hold.until - now <= 0 && end(hold));
+    }
+
+    private static boolean end(Hold hold) {
+        if (hold.tail != null) {
+            hold.tail.drop();
+        }
+        return true;
     }
 
     public boolean keepsRedriven(long now) {
@@ -45,6 +110,6 @@ public final class CopyHolds {
 
     /** Another leader may act before this one does again. */
     public void clear() {
-        holds.clear();
+        holds.removeIf(CopyHolds::end);
     }
 }

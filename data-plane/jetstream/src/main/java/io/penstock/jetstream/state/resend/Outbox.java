@@ -94,13 +94,13 @@ public final class Outbox implements OptionalState {
         }
     }
 
-    /** Begins in a restored stream, whose subscribers have had every message. Those that are not held come from the store. */
-    public void restore(long newProducer, long confirmedUpTo, long lastSequence, List<Entry> entries) {
+    /** Begins in a restored stream. Messages that are not held come from the store. */
+    public void restore(long newProducer, long confirmedUpTo, long toldUpTo, long lastSequence, List<Entry> entries) {
         clear();
         producer = newProducer;
         confirmed = confirmedUpTo;
         last = lastSequence;
-        told = last;
+        told = toldUpTo;
         released = last;
         entries.forEach(this::hold);
     }

@@ -217,7 +217,7 @@ public final class StreamBackup {
             return order;
         }
 
-        /** Streams get one more copy at most, because a tenant's busy ring must not keep the backup from ending. */
+        /** Streams get one more copy at most, because a tenant that keeps relinking them must not keep the backup from ending. */
         void catchUp() throws IOException {
             CopyOrder order = survey(StreamBackup.this::noteChanges);
             if (copyAll(order, check.joined(check.risks(accountIds())))) {
@@ -238,10 +238,12 @@ public final class StreamBackup {
             for (JsonNode info : due) {
                 Place place = where.get(info);
                 for (String account : order.heldBefore(info)) {
-                    if (held.containsKey(account)) {
-                        holds.put(account, new CopyHolds(held.remove(account), this::askLeader));
-                    }
+                    held.getOrDefault(account, List.of()).forEach(this::hold);
+                    held.remove(account);
                 }
+                order.republishersTo(info).stream()
+                        .filter(sender -> isDue.test(sender.info()))
+                        .forEach(this::hold);
                 Optional<Copied> copied = at(place, link -> copyOrNote(place, link, info));
                 Optional<CopyOrder.Held> hold =
                         Optional.ofNullable(holds.get(place.account)).flatMap(own -> own.release(info));
@@ -252,6 +254,11 @@ public final class StreamBackup {
                 }
             }
             return !due.isEmpty();
+        }
+
+        private void hold(CopyOrder.Held stream) {
+            holds.computeIfAbsent(accountOf(stream.info()), _ -> new CopyHolds(List.of(), this::askLeader))
+                    .add(stream);
         }
 
         private String accountOf(JsonNode info) {
