@@ -102,6 +102,19 @@ class SchemaRegistryTest extends PlanTest {
     }
 
     @Test
+    void aNewJsonSchemaCannotReferToOneThatIsValidOnlyAsDraft7() {
+        registry.put("/mode", "mode", "IMPORT");
+        assertVersion(registry.register("old", with(schema("JSON", "{'prefixItems':5}"), "id", 7)), 1, 7);
+        registry.delete("/mode");
+        var references = List.of(Map.of("name", "old", "subject", "old", "version", 1));
+
+        assertRefused(
+                registry.register("a", with(schema("JSON", "{'$ref':'old'}"), "references", references)),
+                42201,
+                "the references [old] have no $schema");
+    }
+
+    @Test
     void takesAnyAvroNameOnlyByImport() {
         String text = "{'type':'record','name':'%s','namespace':'shop-eu.orders','fields':[]}";
         assertVersion(registry.register("a", schema("AVRO", text.formatted("Order"))), 1, 1);

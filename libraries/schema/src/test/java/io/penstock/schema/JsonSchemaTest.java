@@ -164,6 +164,7 @@ class JsonSchemaTest {
             {'prefixItems':[{'type':'number'}]} | ['north'] | prefixItems at $ is not
             {'allOf':[{'unevaluatedProperties':false}]} | {'a':1} | unevaluatedProperties at $.allOf[0] is not
             {'dependentRequired':{'a':['b']}} | {'a':1} | dependentRequired at $ is not
+            {'$ref':'#/types/a','types':{'a':{'$ref':'#/types/b%20c'},'b c':{'prefixItems':[false]}}} | [1] | prefixItems at $.types.b%20c is not
             {'definitions':{'n':{}},'items':{'$ref':'#/definitions/n','minimum':2}} | [1] | minimum beside $ref at $.items is not
             {'definitions':{'n':{'minLength':1}},'items':{'$ref':'#/definitions/n','type':'string'}} | [1] | type beside $ref at $.items is not
             """)
@@ -256,6 +257,36 @@ class JsonSchemaTest {
                 new Reference("c", 3));
 
         assertThat(warnings(stored, known)).singleElement().asString().contains("checked as draft 7", "steps");
+        assertThatThrownBy(() -> parse(
+                        SchemaType.JSON,
+                        stored.content(),
+                        known,
+                        stored.references().toArray(Reference[]::new)))
+                .hasMessageContainingAll("the references [a, b, c] have no $schema", "steps");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"5", "[{'$ref':'#/none'}]"})
+    void aNewSchemaCannotReferToOneThatIsValidOnlyAsDraft7(String prefixItems) {
+        Map<Integer, Definition> known =
+                Map.of(1, imported("{'dependentRequired':{'a':['b']},'prefixItems':" + prefixItems + "}", Map.of()));
+        Reference old = new Reference("old", 1);
+
+        assertThatThrownBy(() -> parse(SchemaType.JSON, "{'$ref':'old'}", known, old))
+                .hasMessageContaining("the references [old] have no $schema");
+        assertThatThrownBy(() -> parse(SchemaType.JSON, "{'$ref':'old#/none'}", known, old))
+                .hasMessageNotContaining("have no $schema");
+    }
+
+    @Test
+    void checksTheLaterKeywordsOfComponentsThatAnotherSchemaRefersTo() {
+        Map<Integer, Definition> known =
+                Map.of(1, json("{'components':{'schemas':{'pair':{'prefixItems':[{'type':'number'}]}}}}"));
+        Definition referring =
+                parse(SchemaType.JSON, "{'$ref':'api#/components/schemas/pair'}", known, new Reference("api", 1));
+
+        assertThat(check(bound(referring, known, Binding.Framing.PLAIN, null), "['north']"))
+                .startsWith("schema violation");
     }
 
     private static Definition imported(String schema, Map<Integer, Definition> known, Reference... references) {

@@ -95,7 +95,9 @@ class Candidates {
         boolean known = type == SchemaType.JSON
                 ? lenient.matches(withDeleted).findAny().isPresent()
                 : !lenient.equalIds().isEmpty();
-        if (known || basis.settings().mode() == Settings.Mode.IMPORT || !SchemaParser.hasStricterRules(type, source)) {
+        if (known
+                || basis.settings().mode() == Settings.Mode.IMPORT
+                || !SchemaParser.hasStricterRules(type, source, byId)) {
             return lenient;
         }
         ParsedSchema strict = work.compute(context, () -> SchemaParser.parse(type, source, byId, basis.imports()));

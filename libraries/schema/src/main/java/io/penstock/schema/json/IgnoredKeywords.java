@@ -9,6 +9,12 @@ import io.penstock.schema.SchemaException;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.Findings;
 import io.penstock.schema.format.JsonSource;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +64,11 @@ public final class IgnoredKeywords {
 
     private boolean hasOldTuples;
 
+    private final Set<JsonNode> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    /** The {@code $ref}s within the document that are not followed yet. Their targets may be under any key. */
+    private final Deque<String> references = new ArrayDeque<>();
+
     private IgnoredKeywords(JsonSource source) {
         root = source.root();
         JsonNode declared = root.path("$schema");
@@ -73,7 +84,14 @@ public final class IgnoredKeywords {
         reading = declared.isTextual()
                 ? "the schema is draft " + (draft == 9 ? "2020-12" : draft == 8 ? "2019-09" : String.valueOf(draft))
                 : "the schema is valid only as draft 7";
-        visit(source.root(), "$");
+        visit(root, "$");
+        // Other documents refer to these in one that comes from OpenAPI or AsyncAPI.
+        root.at("/components/schemas")
+                .forEachEntry((name, one) -> visit(one, Findings.child("$.components.schemas", name)));
+        while (!references.isEmpty()) {
+            String reference = references.remove();
+            visit(targetOf(reference), "$" + reference.substring(1).replace('/', '.'));
+        }
     }
 
     /**
@@ -102,7 +120,7 @@ public final class IgnoredKeywords {
                 .toList();
     }
 
-    private static boolean needsLaterDraft(Definition schema) {
+    static boolean needsLaterDraft(Definition schema) {
         return withNeededDraft(JsonSource.read(schema.content(), new Budget(Long.MAX_VALUE)))
                 .isPresent();
     }
@@ -146,6 +164,12 @@ public final class IgnoredKeywords {
     }
 
     private void visit(JsonNode schema, String path) {
+        if (!visited.add(schema)) {
+            return;
+        }
+        if (schema.path("$ref").asText().startsWith("#/")) {
+            references.add(schema.get("$ref").asText());
+        }
         for (int i = 0; schema.isArray() && i < schema.size(); i++) {
             visit(schema.get(i), path + "[" + i + "]");
         }
@@ -168,6 +192,14 @@ public final class IgnoredKeywords {
                 visit(argument, path + "." + keyword);
             }
         });
+    }
+
+    private JsonNode targetOf(String reference) {
+        try {
+            return root.at(URLDecoder.decode(reference.substring(1).replace("+", "%2B"), StandardCharsets.UTF_8));
+        } catch (IllegalArgumentException _) {
+            return root.at(reference.substring(1));
+        }
     }
 
     /** Generators repeat the type of a reference beside it, so it counts only if this document shows that the target has another. */

@@ -102,6 +102,25 @@ public final class JsonCompiler {
         return read(source, imports, budget).type;
     }
 
+    /** Compiles a new schema. No stream depends on it yet, so it is refused where a reference would fall back to draft 7. */
+    public static JsonType compileNew(JsonSource source, Map<String, Definition> imports, Budget budget) {
+        JsonCompiler compiler = new JsonCompiler(source, imports, Set.of(), budget.rest(), _ -> true);
+        try {
+            JsonType type = compiler.run();
+            budget.spend(compiler.budget.used());
+            return type;
+        } catch (SchemaException | Budget.Exhausted e) {
+            // This throws the schema's own mistakes.
+            compile(source, imports, budget);
+            List<String> names = imports.keySet().stream()
+                    .filter(name -> IgnoredKeywords.needsLaterDraft(imports.get(name)))
+                    .sorted()
+                    .toList();
+            throw SchemaException.invalid("the references " + names + " have no $schema, and fail in the draft that"
+                    + " their keywords need: " + e.getMessage() + ". Refer to corrected versions of them");
+        }
+    }
+
     /**
      * @param infers the documents that got a later draft
      * @param obstacle why documents that are valid alone did not get theirs together

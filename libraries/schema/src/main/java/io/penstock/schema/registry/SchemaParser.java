@@ -55,11 +55,12 @@ public final class SchemaParser {
     }
 
     /** Whether {@link #parse} may refuse or read otherwise a text that {@link #parseImported} accepts. */
-    public static boolean hasStricterRules(SchemaType type, String text) {
+    public static boolean hasStricterRules(SchemaType type, String text, List<Reference> references) {
         return type == SchemaType.AVRO
                 || LOST_LETTER.matcher(text).find()
                 || (type == SchemaType.JSON
-                        && IgnoredKeywords.hasAny(JsonSource.read(clean(text), new Budget(Long.MAX_VALUE))));
+                        && (!references.isEmpty()
+                                || IgnoredKeywords.hasAny(JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)))));
     }
 
     /** As {@link #parse}, but accepts what other registries hold: lost letters, ignored keywords, any Avro name, unfit defaults. */
@@ -126,7 +127,11 @@ public final class SchemaParser {
             IgnoredKeywords.requireNone(source);
         }
         MetaSchemas.check(source, new Budget(Budget.MAX_COMPILE_STEPS));
-        JsonCompiler.compile(source, imports, budget);
+        if (rules == Rules.NEW) {
+            JsonCompiler.compileNew(source, imports, budget);
+        } else {
+            JsonCompiler.compile(source, imports, budget);
+        }
         return new Forms(
                 JsonTrees.sorted(source.root()).toString(), source.root().toString());
     }
