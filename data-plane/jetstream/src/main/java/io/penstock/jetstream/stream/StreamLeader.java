@@ -452,14 +452,14 @@ public final class StreamLeader implements StreamEvents {
     public void toRepublish(Outbox.Entry entry, boolean inOutbox) {
         Republisher republisher = feature(Republisher.class);
         if (republisher != null) {
-            ledConsumers().holds().republished(entry);
+            consumers.holds().republished(entry);
             republisher.toRepublish(entry, inOutbox);
         }
     }
 
     @Override
     public void erased(long sequence) {
-        ledConsumers().holds().erased(sequence);
+        consumers.holds().erased(sequence);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.penstock.admin.backup.streams;
 
 import static io.penstock.admin.TestingHttpService.json;
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
@@ -12,150 +11,24 @@ import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.penstock.admin.backup.archive.Backup;
-import io.penstock.admin.backup.archive.BackupKey;
-import io.penstock.admin.backup.archive.Catalog;
 import io.penstock.admin.backup.archive.Manifest;
 import io.penstock.admin.backup.archive.Manifest.StreamCopy;
-import io.penstock.admin.backup.service.Installation;
-import io.penstock.admin.backup.store.FolderStore;
-import io.penstock.admin.backup.store.Store;
-import io.penstock.admin.backup.work.Progress;
-import io.penstock.admin.backup.work.Workers;
-import io.penstock.claims.Import;
-import io.penstock.claims.ShareKind;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.text.StreamBirth;
-import io.penstock.support.tls.OutgoingTls;
-import io.penstock.testkit.Programs;
-import io.penstock.testkit.ServerProcess;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Callable;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a backup holds and a restore brings back, on one shared node. */
 @Tag("wire")
-class StreamCopiesWireTest {
-    private static final TestingTenant TENANT = new TestingTenant();
-
-    @AutoClose
-    private static ServerProcess server;
-
-    private final StringWriter output = new StringWriter();
-    private final Workers workers = new Workers(1, new Progress(new PrintWriter(output), new PrintWriter(output)));
-    private Nodes nodes;
-    private Link link;
-    private Backup backup;
-    private boolean acted;
-
-    @BeforeAll
-    static void start(@TempDir Path folder) {
-        server =
-                ServerProcess.start(Programs.broker(), folder, "jetstream { store_dir: \"@STORE@\" }\n" + TENANT.trust);
-    }
-
-    private static Nodes nodes(boolean connected) {
-        Installation.Region region = new Installation.Region("local", List.of(server.url()), connected);
-        return new Nodes(List.of(region), TENANT, OutgoingTls.of(Optional.empty()), Duration.ofMillis(1));
-    }
-
-    @BeforeEach
-    void connect(@TempDir Path folder) throws IOException {
-        nodes = nodes(true);
-        link = nodes.link("a", nodes.regions().getFirst());
-        backup = begin(folder);
-    }
-
-    private static Backup begin(Path folder) throws IOException {
-        return begin(new FolderStore(folder));
-    }
-
-    /** Runs the action when the first stream is frozen, and before any other is. */
-    private void afterFirstStream(Path folder, Executable action) throws IOException {
-        afterStreams(folder, Map.of(1, action));
-    }
-
-    /** Runs each action when the copy of its number is frozen. */
-    private void afterStreams(Path folder, Map<Integer, Executable> actions) throws IOException {
-        Map<Integer, Executable> left = new HashMap<>(actions);
-        Store files = new FolderStore(folder);
-        backup = begin((Store) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {Store.class}, (_, method, arguments) -> {
-                    for (int copy : List.copyOf(left.keySet())) {
-                        if (Arrays.toString(arguments).contains("stream-%06d".formatted(copy))) {
-                            acted = true;
-                            left.remove(copy).execute();
-                        }
-                    }
-                    return method.invoke(files, arguments);
-                }));
-    }
-
-    private static Backup begin(Store store) throws IOException {
-        return new Catalog(store, List.of(new BackupKey("key", "A".repeat(43) + "=")), _ -> {})
-                .begin(Instant.EPOCH, "OPERATOR");
-    }
-
-    @AfterEach
-    void close() throws IOException {
-        TENANT.deleted = false;
-        deleteAll();
-        link.close();
-    }
-
-    private void deleteAll() throws IOException {
-        for (JsonNode name : link.api("STREAM.NAMES", json("{}")).path("streams")) {
-            link.api("STREAM.DELETE." + name.asText(), json("{}"));
-        }
-    }
-
-    private void stream(String verb, String name, String settings) throws IOException {
-        link.api("STREAM." + verb + "." + name, json("{'name':'" + name + "'" + settings + "}"));
-    }
-
-    private void publish(String... subjects) throws IOException {
-        for (String subject : subjects) {
-            link.ask(subject, "abc".getBytes(US_ASCII), Link.ANSWER);
-        }
-    }
-
-    private String at(String stream, String pointer) throws IOException {
-        return link.info(stream).orElseThrow().at(pointer).asText();
-    }
-
-    private StreamBackup copy(Nodes from) throws IOException {
-        StreamBackup streams = new StreamBackup(from, backup, workers);
-        streams.copy(List.of(TENANT.a));
-        return streams;
-    }
-
-    private StreamRestore restore(List<StreamCopy> copies) throws IOException {
-        StreamRestore restore = new StreamRestore(nodes, backup, copies, workers);
-        restore.restore(/* survivors= */ false);
-        assertThat(restore.failed()).isEmpty();
-        restore.resume();
-        return restore;
-    }
-
+class StreamCopiesWireTest extends TestingBackups {
     @Test
     void followsWhatChangesDuringABackupAndRestoresThat() throws IOException {
         for (String name : List.of("CHANGED", "SEALED", "GONE", "ANEW")) {
@@ -257,20 +130,6 @@ class StreamCopiesWireTest {
                 ",'retention':'workqueue','subjects':['b'],'sources':[{'name':'A','filter_subject':'a'}]");
     }
 
-    private void passAJob(String subject, String receiver) throws IOException {
-        long jobs = Long.parseLong(at(receiver, "/state/messages"));
-        publish(subject);
-        await().until(() -> Long.parseLong(at(receiver, "/state/messages")) > jobs);
-    }
-
-    private List<StreamCopy> wholeBackup() throws IOException {
-        StreamBackup streams = copy(nodes);
-        streams.catchUp(List.of());
-        assertThat(streams.missing()).isEmpty();
-        assertThat(streams.doubts()).isEmpty();
-        return streams.copies();
-    }
-
     @Test
     void aJobThatCrossesARingOfQueuesDuringTheBackupIsInItAndTheRingGoesOn(@TempDir Path folder) throws IOException {
         makeARing();
@@ -291,154 +150,6 @@ class StreamCopiesWireTest {
         deleteAll();
         restore(copies);
         await().until(() -> at("B", "/state/messages").equals("1"));
-    }
-
-    /** B is copied first. A passes on what it stores on {@code a.out}. */
-    private void makeARingOfRepublishing(String settingsOfA) throws IOException {
-        stream("CREATE", "A", ",'subjects':['a.*'],'republish':{'src':'a.out','dest':'b.in'}" + settingsOfA);
-        stream("CREATE", "B", ",'subjects':['b.*'],'republish':{'src':'b.out','dest':'a.out'}");
-    }
-
-    @Test
-    void aRingOfRepublishingThatStaysBusyIsRestoredWhole(@TempDir Path folder) throws IOException {
-        makeARingOfRepublishing("");
-        passAJob("a.out", "B");
-        afterStreams(folder, Map.of(1, () -> passAJob("a.out", "B"), 3, () -> passAJob("a.out", "B")));
-
-        List<StreamCopy> copies = wholeBackup();
-
-        assertThat(copies)
-                .extracting(StreamCopy::name, StreamCopy::messages)
-                .containsExactly(tuple("B", 1L), tuple("A", 2L));
-        deleteAll();
-        restore(copies);
-        publish("a.out");
-        await().until(() -> republishedIn("B").contains("3"));
-        assertThat(republishedIn("B")).containsExactly("1", "2", "3");
-    }
-
-    /** The sequences that a stream's messages have in the stream that republished them. */
-    private List<String> republishedIn(String stream) throws IOException {
-        List<String> sequences = new ArrayList<>();
-        for (long at = 1; at <= Long.parseLong(at(stream, "/state/last_seq")); at++) {
-            byte[] headers = link.api("STREAM.MSG.GET." + stream, json("{'seq':" + at + "}"))
-                    .at("/message/hdrs")
-                    .binaryValue();
-            sequences.add(new String(headers, US_ASCII).replaceFirst("(?s).*Nats-Sequence: (\\d+).*", "$1"));
-        }
-        return sequences;
-    }
-
-    @Test
-    void aJobThatPassesThroughARingOfRepublishingAndStaysInNoCopyIsRestored(@TempDir Path folder) throws IOException {
-        makeARingOfRepublishing(",'retention':'workqueue'");
-        stream("CREATE", "Q", ",'subjects':['q'],'republish':{'src':'q','dest':'a.out'}");
-        afterFirstStream(folder, () -> {
-            passAJob("q", "B");
-            link.api("STREAM.PURGE.Q", json("{}"));
-            link.api("STREAM.PURGE.A", json("{}"));
-        });
-
-        List<StreamCopy> copies = wholeBackup();
-
-        assertThat(copies).extracting(StreamCopy::messages).containsExactly(0L, 0L, 0L);
-        deleteAll();
-        restore(copies);
-        await().until(() -> republishedIn("B").equals(List.of("1")));
-    }
-
-    @Test
-    void aMessageThatIsErasedDuringTheBackupIsNotRepublishedByTheRestore(@TempDir Path folder) throws IOException {
-        makeARingOfRepublishing(",'retention':'workqueue'");
-        afterFirstStream(folder, () -> {
-            publish("b.out");
-            await().until(() -> at("B", "/state/messages").equals("2"));
-            link.api("STREAM.MSG.DELETE.A", json("{'seq':1}"));
-        });
-        List<StreamCopy> copies = wholeBackup();
-        deleteAll();
-
-        restore(copies);
-
-        passAJob("a.out", "B");
-        assertThat(republishedIn("B")).containsExactly("2");
-    }
-
-    @Test
-    void theHoldOfABucketInARingRefusesNoPublishAndItsLatestValueIsRestored(@TempDir Path folder) throws IOException {
-        makeARingOfRepublishing(",'max_msgs_per_subject':1");
-        afterFirstStream(folder, () -> {
-            for (int i = 0; i < 20; i++) {
-                link.ask("a.out", new byte[512 << 10], Link.ANSWER);
-            }
-            await().until(() -> at("B", "/state/messages").equals("20"));
-        });
-
-        List<StreamCopy> copies = wholeBackup();
-
-        assertThat(copies).extracting(StreamCopy::messages).containsExactly(0L, 1L);
-        deleteAll();
-        restore(copies);
-        await().until(() -> republishedIn("B").contains("20"));
-    }
-
-    @Test
-    void aHoldThatLapsesInBothCopiesIsNamedAndTheBackupIsNotIncomplete(@TempDir Path folder) throws IOException {
-        makeARingOfRepublishing(",'max_msgs_per_subject':1");
-        Executable overflow = () -> {
-            long stored = Long.parseLong(at("B", "/state/messages"));
-            for (int i = 0; i < 10; i++) {
-                link.ask("b.out", new byte[512 << 10], Link.ANSWER);
-            }
-            await().until(() -> Long.parseLong(at("B", "/state/messages")) == stored + 20);
-        };
-        afterStreams(folder, Map.of(1, overflow, 3, overflow));
-        StreamBackup streams = copy(nodes);
-
-        streams.catchUp(List.of());
-
-        assertThat(streams.doubts())
-                .containsExactly("account a: a job that A passed to B meanwhile may be in neither copy");
-        assertThat(streams.missing()).isEmpty();
-    }
-
-    @Test
-    void aRingOfRepublishingBetweenAccountsIsRestoredWhole(@TempDir Path folder) throws IOException {
-        // The order goes by the accounts' imports alone, so the way back needs no import on the node.
-        Installation.Account a = new Installation.Account(
-                "a",
-                true,
-                true,
-                TENANT.a.publicKey(),
-                List.of(new Import(
-                        "back", "back", TENANT.b.publicKey(), "", "", "a.in", ShareKind.STREAM, false, false)));
-        stream("CREATE", "A", ",'subjects':['a.*'],'republish':{'src':'a.out','dest':'out.job'}");
-        try (Link importer = nodes.link("b", nodes.regions().getFirst())) {
-            importer.api(
-                    "STREAM.CREATE.B",
-                    json("{'name':'B','subjects':['in.job','b'],'republish':{'src':'b','dest':'back'}}"));
-            Callable<Boolean> hasTheJob =
-                    () -> importer.info("B").orElseThrow().at("/state/messages").asInt() == 1;
-            afterFirstStream(folder, () -> {
-                publish("a.out");
-                await().until(hasTheJob);
-            });
-            StreamBackup streams = new StreamBackup(nodes, backup, workers);
-            streams.copy(List.of(TENANT.b, a));
-            streams.catchUp(List.of());
-            assertThat(streams.doubts()).isEmpty();
-            assertThat(streams.copies())
-                    .extracting(StreamCopy::name, StreamCopy::messages)
-                    .containsExactly(tuple("B", 0L), tuple("A", 1L));
-            deleteAll();
-            importer.api("STREAM.DELETE.B", json("{}"));
-
-            new StreamRestore(nodes, backup, streams.copies().subList(1, 2), workers).restore(/* survivors= */ false);
-            restore(streams.copies());
-
-            await().until(hasTheJob);
-            importer.api("STREAM.DELETE.B", json("{}"));
-        }
     }
 
     @Test
