@@ -490,6 +490,7 @@ public final class JetStream implements AutoCloseable {
                         ? !hasStreams(account)
                         : !cluster.ofAccount(account).iterator().hasNext()) {
                     hosts.kept().purge(account);
+                    hosts.accounts().closed(account);
                 }
             });
         }

@@ -11,14 +11,20 @@ public final class TestingAuditReader {
     /** False stands for an account-service that is old, or fails before it writes. */
     public boolean confirms = true;
 
+    public boolean subscribed = true;
+
     private final List<String> stored = new ArrayList<>();
     private InternalHandler node;
 
     void heard(TestingSimNode.Message event) {
         if (confirms) {
-            stored.add(TestingSimNode.json(event).path("id").asText());
-            confirm();
+            store(event);
         }
+    }
+
+    public void store(TestingSimNode.Message event) {
+        stored.add(TestingSimNode.json(event).path("id").asText());
+        confirm();
     }
 
     InternalSubscription subscribe(InternalHandler handler) {

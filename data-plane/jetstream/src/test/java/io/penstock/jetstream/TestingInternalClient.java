@@ -181,7 +181,12 @@ public final class TestingInternalClient implements InternalClient {
     public boolean publishSystemEvent(String suffix, byte[] payload) {
         systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
         auditReader.heard(systemEvents.getLast());
-        return true;
+        return auditReader.subscribed;
+    }
+
+    @Override
+    public boolean hasSystemInterest(String suffix) {
+        return auditReader.subscribed;
     }
 
     @Override

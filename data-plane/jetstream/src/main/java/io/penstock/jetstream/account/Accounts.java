@@ -1,6 +1,5 @@
 package io.penstock.jetstream.account;
 
-import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.time.PauseClock;
@@ -59,12 +58,15 @@ public final class Accounts {
     }
 
     /** Keeps audit events in this file from now on, and takes those that it has. Before any log is applied. */
-    public void keepAuditEvents(AuditFile file, Executor writer, GroupLoop loop) {
+    public void keepAuditEvents(AuditFile file, Executor writer) {
         spool.open(file, writer).forEach(event -> get(event.account()).audit().recovered(event));
-        for (Account account : all()) {
-            if (account.audit().isWaiting()) {
-                loop.execute(() -> account.audit().expectAccount(loop));
-            }
+    }
+
+    /** The operator has deleted the account's claims, after its streams. */
+    public void closed(String name) {
+        Account account = accounts.get(name);
+        if (account != null) {
+            account.audit().accountClosed();
         }
     }
 

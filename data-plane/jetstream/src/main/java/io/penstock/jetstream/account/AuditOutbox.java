@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.jetstream.state.AuditEvent.Kind;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.SequencedMap;
@@ -14,7 +15,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Publishes one account's audit events. Those of a managed account stay here and in the {@link AuditSpool} until
- * account-service confirms that it has stored them. Events from before a start wait until the account is enabled. Any loop.
+ * account-service confirms that it has stored them. Events from before a start wait until the account is enabled or
+ * closed. Any loop.
  */
 public final class AuditOutbox {
     static final String SUBJECT = "JS.AUDIT";
@@ -22,11 +24,8 @@ public final class AuditOutbox {
     /** Waiting and unconfirmed ones together. The audit log takes no more in an hour. */
     static final int MAX_EVENTS_OF_A_KIND = 1_000;
 
-    /** How long answers wait for the disk. */
-    static final long SAVE_NANOS = 1_000_000_000L;
-
-    /** An account that is not enabled this long after a start was deleted. */
-    static final long ENABLE_NANOS = 24 * 3_600_000_000_000L;
+    /** How long an answer waits for its event. Account-service confirms once a second, and a client may give up after two. */
+    static final long SAVE_NANOS = 1_500_000_000L;
 
     /** Room beyond the account's share of memory, since an account at its bound is refused a lot. */
     private static final int RESERVE_BYTES = 16 << 10;
@@ -53,10 +52,10 @@ public final class AuditOutbox {
     /** Whether the account was managed when the retries began. Another account's events get one attempt. */
     private boolean managed;
 
-    /** The spool's write with the last event that no other node has, or null. */
-    private CompletableFuture<Void> write;
+    /** For each event that no other node has: completes when the answers behind it may go. */
+    private final IdentityHashMap<AuditEvent, CompletableFuture<Void>> awaited = new IdentityHashMap<>();
 
-    /** Completes when the answers that wait for that write were released, in their order. */
+    /** Completes when the answers that wait for those events were released, in their order. */
     private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
 
     AuditOutbox(MemoryLedger.Share memory, AuditSpool spool) {
@@ -98,7 +97,7 @@ public final class AuditOutbox {
         if (counts.getOrDefault(event.kind(), 0) < MAX_EVENTS_OF_A_KIND && hasRoom(bytes(event))) {
             count(event, 1);
             if (account.isManaged()) {
-                save(account.loopContext().loop(), event, replicated);
+                save(account, event, replicated);
             }
             if (sent) {
                 unconfirmed.add(account, client, id, event);
@@ -111,17 +110,27 @@ public final class AuditOutbox {
         beginRetries(account);
     }
 
-    private void save(GroupLoop loop, AuditEvent event, boolean replicated) {
-        CompletableFuture<Void> written = spool.add(event);
-        if (!replicated && written != write && !written.isDone()) {
-            CompletableFuture<Void> bounded = written.copy();
-            var _ = loop.schedule(SAVE_NANOS, () -> bounded.complete(null));
-            write = written;
-            answers = bounded;
+    private void save(AccountContext account, AuditEvent event, boolean replicated) {
+        CompletableFuture<Boolean> written = spool.add(event);
+        if (replicated || written.getNow(false)) {
+            return;
         }
+        boolean nobodyConfirms = lacksSubscriber(account);
+        CompletableFuture<Void> safe = new CompletableFuture<>();
+        var _ = written.thenAccept(saved -> {
+            if (saved || nobodyConfirms) {
+                safe.complete(null);
+            }
+        });
+        var _ = account.loopContext().loop().schedule(SAVE_NANOS, () -> safe.complete(null));
+        awaited.put(event, safe);
+        answers = CompletableFuture.allOf(answers, safe);
     }
 
-    /** Runs {@code answer} on the loop once the account's events so far outlast this process, or the disk has failed. */
+    /**
+     * Runs {@code answer} on the loop once the account's events so far are on disk or confirmed. It also runs when neither
+     * happens in time, since a full disk must not stop deletions.
+     */
     public void afterSaving(GroupLoop loop, int answerBytes, Runnable answer) {
         if (!delay(loop, (long) answerBytes + OVERHEAD_BYTES, answer)) {
             answer.run();
@@ -141,7 +150,7 @@ public final class AuditOutbox {
     }
 
     /** Takes an event that the spool had at the start. */
-    public synchronized void recovered(AuditEvent event) {
+    synchronized void recovered(AuditEvent event) {
         if (held.putIfAbsent(event.id(), event) == null) {
             count(event, 1);
         } else {
@@ -149,15 +158,12 @@ public final class AuditOutbox {
         }
     }
 
-    /** Forgets the waiting events later, unless the account is enabled by then. Call it on the loop. */
-    public void expectAccount(GroupLoop loop) {
-        var _ = loop.schedule(ENABLE_NANOS, this::forgetUnlessRetrying);
-    }
-
-    private synchronized void forgetUnlessRetrying() {
+    /** The operator has closed the account. Events that are being retried still go out; the others have no way to. */
+    synchronized void accountClosed() {
         if (!retrying) {
             held.values().forEach(this::release);
             held.clear();
+            dropped = 0;
         }
     }
 
@@ -220,6 +226,10 @@ public final class AuditOutbox {
     private synchronized void release(AuditEvent event) {
         count(event, -1);
         spool.remove(event);
+        CompletableFuture<Void> safe = awaited.remove(event);
+        if (safe != null) {
+            safe.complete(null);
+        }
     }
 
     private void count(AuditEvent event, int sign) {

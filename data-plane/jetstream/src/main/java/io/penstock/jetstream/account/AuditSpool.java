@@ -20,7 +20,7 @@ public final class AuditSpool {
 
     private final Set<AuditEvent> events = new LinkedHashSet<>();
     private final Set<AuditEvent> unwritten = new LinkedHashSet<>();
-    private CompletableFuture<Void> nextWrite = new CompletableFuture<>();
+    private CompletableFuture<Boolean> nextWrite = new CompletableFuture<>();
 
     /** These two are null until {@link #open}. */
     private AuditFile file;
@@ -53,14 +53,14 @@ public final class AuditSpool {
         return List.copyOf(events);
     }
 
-    /** Completes when the event is on disk, or the disk has refused it. The events of one write share the result. */
-    synchronized CompletableFuture<Void> add(AuditEvent event) {
+    /** Completes with true when the event is on disk, and false when the disk has refused it. The events of one write share the result. */
+    synchronized CompletableFuture<Boolean> add(AuditEvent event) {
         if (file == null) {
-            return CompletableFuture.completedFuture(null);
+            return CompletableFuture.completedFuture(true);
         }
         events.add(event);
         unwritten.add(event);
-        CompletableFuture<Void> written = nextWrite;
+        CompletableFuture<Boolean> written = nextWrite;
         schedule();
         return written;
     }
@@ -86,7 +86,7 @@ public final class AuditSpool {
     private void write() {
         boolean anew;
         List<AuditEvent> batch;
-        CompletableFuture<Void> written;
+        CompletableFuture<Boolean> written;
         synchronized (this) {
             anew = !appendable || isMostlyRemoved();
             batch = List.copyOf(anew ? events : unwritten);
@@ -97,6 +97,7 @@ public final class AuditSpool {
             appendable = false;
             scheduled = false;
         }
+        boolean saved = false;
         try {
             if (anew) {
                 file.replace(batch);
@@ -104,10 +105,11 @@ public final class AuditSpool {
                 file.append(batch);
             }
             succeeded();
+            saved = true;
         } catch (IOException | StorageException e) {
             failed(e);
         } finally {
-            written.complete(null);
+            written.complete(saved);
         }
     }
 

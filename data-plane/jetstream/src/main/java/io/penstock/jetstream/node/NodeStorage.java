@@ -123,11 +123,7 @@ public final class NodeStorage {
                 disk, directory, journal::writtenBytes, journal::uncheckpointedBytes, JOURNAL_LIMIT, this::hurry);
         spare = new SpareRoom(disk, directory);
         hosts.accounts().plans().watchDisk(() -> room.free() - room.reserve());
-        hosts.accounts()
-                .keepAuditEvents(
-                        new AuditFile(disk, directory),
-                        auditWriter,
-                        hosts.control().loop());
+        hosts.accounts().keepAuditEvents(new AuditFile(disk, directory), auditWriter);
         checkpoints = CheckpointPolicy.DEFAULT.deferring(room::deferrableBytes);
         List<GroupHost> loops = hosts.all();
         int logs = Math.max(loops.size(), SoloStorage.existing(disk, directory, journal));

@@ -4,11 +4,15 @@ import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.jetstream.TestingServer;
 import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.TestingSimNode.Message;
+import io.penstock.jetstream.state.AuditEvent;
+import io.penstock.jetstream.state.AuditEvent.Kind;
 import io.penstock.storage.disk.TestingDisk;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Audit events that one node alone has, on a disk that writes when the test says so. */
 class AuditSpoolTest {
@@ -39,7 +44,7 @@ class AuditSpoolTest {
     }
 
     private void useDisk() {
-        node.hosts.accounts().keepAuditEvents(new AuditFile(disk, STORE), writes::add, node.loop);
+        node.hosts.accounts().keepAuditEvents(new AuditFile(disk, STORE), writes::add);
     }
 
     private Inbox ask(String subject, String body) {
@@ -69,7 +74,7 @@ class AuditSpoolTest {
     /** What a node publishes that starts with this disk and nothing else. */
     private static List<Message> repeatedFrom(TestingDisk left) {
         TestingSimNode next = new TestingSimNode().start();
-        next.hosts.accounts().keepAuditEvents(new AuditFile(left, STORE), Runnable::run, next.loop);
+        next.hosts.accounts().keepAuditEvents(new AuditFile(left, STORE), Runnable::run);
         next.hosts.enable("A", next.client, TestingSimNode.UNLIMITED.withPolicy(1, true));
         next.loop.advance(5 * SECOND);
         return next.client.systemEvents;
@@ -98,31 +103,58 @@ class AuditSpoolTest {
         assertThat(repeatedFrom(disk.forcedOnly())).hasSize(1).isEqualTo(node.client.systemEvents);
     }
 
-    @Test
-    void aStalledDiskDelaysAnswersOnce() {
-        useDisk();
-        Inbox first = refuse();
-        node.loop.advance(AuditOutbox.SAVE_NANOS - 1);
-        assertThat(first.messages).isEmpty();
-        node.loop.advance(1);
-
-        assertThat(first.messages).hasSize(1);
-        assertThat(refuse().messages).hasSize(1);
-        assertThat(node.client.systemEvents).hasSize(2);
-        write();
-        assertThat(first.messages).hasSize(1);
-    }
-
-    @Test
-    void aDiskThatRefusesDelaysNoAnswerAndGetsTheEventWithTheNext() {
-        useDisk();
+    private void fillDisk() {
         disk.failWith((operation, _) -> {
             if (operation.equals("write")) {
                 throw new IOException("No space left on device");
             }
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void onAFullOrStalledDiskAnswersWaitInOrderUntilTheirEventsAreConfirmed(boolean full) {
+        node.createStream("S", "");
+        useDisk();
+        fillDisk();
+        Inbox first = ask("STREAM.DELETE.S", "");
+        Message ofFirst = node.client.systemEvents.getLast();
+        Inbox second = refuse();
+        if (full) {
+            write();
+        }
+        node.client.auditReader.store(node.client.systemEvents.getLast());
+        node.loop.advance(SECOND);
+        assertThat(first.messages).isEmpty();
+        assertThat(second.messages).isEmpty();
+
+        node.client.auditReader.store(ofFirst);
+        node.loop.runAll();
+
+        assertThat(error(TestingSimNode.json(first.take()))).isZero();
+        assertThat(second.messages).hasSize(1);
+    }
+
+    @Test
+    void aFullDiskDelaysNoAnswerWhileNobodyCouldConfirm() {
+        node.client.auditReader.subscribed = false;
+        useDisk();
+        fillDisk();
+        Inbox inbox = refuse();
+        write();
+
+        assertThat(inbox.messages).hasSize(1);
+    }
+
+    @Test
+    void anEventThatIsNeitherSavedNorConfirmedDelaysItsAnswerBrieflyAndIsSavedWithTheNext() {
+        useDisk();
+        fillDisk();
         Inbox first = refuse();
         write();
+        node.loop.advance(AuditOutbox.SAVE_NANOS - 1);
+        assertThat(first.messages).isEmpty();
+        node.loop.advance(1);
         assertThat(first.messages).hasSize(1);
         assertThat(disk.files()).isEmpty();
 
@@ -243,20 +275,34 @@ class AuditSpoolTest {
     }
 
     @Test
-    void theEventsOfAnAccountThatNeverReturnsAreForgotten() {
+    void theEventsOfAnAccountWaitHoweverLateItIsEnabled() {
         useDisk();
         refuse();
         write();
-        TestingDisk left = disk.forcedOnly();
         TestingSimNode next = new TestingSimNode().start();
         next.hosts.disable("A");
         next.loop.runAll();
-        next.hosts.accounts().keepAuditEvents(new AuditFile(left, STORE), Runnable::run, next.loop);
-        next.loop.runAll();
+        next.hosts.accounts().keepAuditEvents(new AuditFile(disk.forcedOnly(), STORE), Runnable::run);
+        next.loop.advance(25 * 3_600 * SECOND);
 
-        next.loop.advance(AuditOutbox.ENABLE_NANOS - 1);
-        assertThat(left.files()).containsExactly(FILE);
-        next.loop.advance(1);
-        assertThat(left.files()).isEmpty();
+        next.hosts.enable("A", next.client, TestingSimNode.UNLIMITED.withPolicy(1, true));
+        next.loop.advance(5 * SECOND);
+
+        assertThat(next.client.systemEvents).hasSize(1).isEqualTo(node.client.systemEvents);
+    }
+
+    @Test
+    void theWaitingEventsOfAnAccountGoWhenTheOperatorDeletesIt() throws Exception {
+        byte[] json = "{\"id\":\"1\"}".getBytes(StandardCharsets.UTF_8);
+        AuditFile file = new AuditFile(disk, STORE);
+        file.replace(List.of(new AuditEvent("B", Kind.OTHER, json), new AuditEvent("C", Kind.OTHER, json)));
+        try (TestingServer server = new TestingServer(disk, 1)) {
+            assertThat(server.jetStream.storedAccounts()).containsExactly("B", "C");
+
+            server.accounts.accountDeleted("B");
+            TestingServer.await(() -> server.jetStream.storedAccounts().equals(List.of("C")));
+            server.accounts.accountDeleted("C");
+            TestingServer.await(() -> !disk.files().contains(FILE));
+        }
     }
 }
