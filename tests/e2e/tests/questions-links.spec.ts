@@ -74,7 +74,7 @@ test('a refused publish leads to the rule that decides', async ({ shop }) => {
   const user = await shop.call<{ id: string }>('POST', `/accounts/${shop.account}/users`, {
     name: 'till7',
     signing_key_group_id: group.id,
-    tags: ['zone:North'],
+    tags: ['zone:north'],
   });
   const { creds } = await shop.call<{ creds: string }>('POST', `/users/${user.id}/actions/issue`, {});
   const till = await client(creds, 'till');
