@@ -102,6 +102,15 @@ class OrganizationsTest extends ApiTest {
     }
 
     @Test
+    void invitationDoesNotEnableALoginThatAnAdministratorMadeAndDisabled() {
+        String email = invited(Tenant.signedUp(base, "inviter"));
+        TestingUserDirectory directory = bean(TestingUserDirectory.class);
+        directory.makeStaff(directory.createUnverified(email));
+
+        assertThat(join(email).code()).isEqualTo("already_exists");
+    }
+
+    @Test
     void auditLogNamesWhatWasChanged() {
         Tenant tenant = Tenant.signedUp(base, "names");
         tenant.api().patch("/v1/projects/" + tenant.project(), Map.of("description", "new"), "If-Match", "*");

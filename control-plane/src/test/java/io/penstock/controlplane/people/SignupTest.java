@@ -124,6 +124,20 @@ class SignupTest extends ApiTest {
     }
 
     @Test
+    void disabledLoginThatAnAdministratorMadeIsNotTakenOver() {
+        String member = address();
+        new ApiClient(base).signIn(directory.createUnverified(member), member).get("/v1/me");
+        String staff = address();
+        directory.makeStaff(directory.createUnverified(staff));
+
+        start(member);
+        start(staff);
+
+        assertThat(mail(member, 1).getSubject()).contains("already");
+        assertThat(mail(staff, 1).getSubject()).contains("already");
+    }
+
+    @Test
     void newerSignupTakesThePlaceOfAnUnverifiedOne() {
         String email = address();
         Answer first = start(email);

@@ -21,6 +21,7 @@ import java.util.Optional;
 class EmailChanges {
     private final UserDirectory directory;
     private final Users users;
+    private final Persons persons;
     private final EmailCodes codes;
     private final EmailChangeMails mails;
     private final PasswordResets resets;
@@ -34,6 +35,7 @@ class EmailChanges {
     EmailChanges(
             UserDirectory directory,
             Users users,
+            Persons persons,
             EmailCodes codes,
             EmailChangeMails mails,
             PasswordResets resets,
@@ -45,6 +47,7 @@ class EmailChanges {
             Audit audit) {
         this.directory = directory;
         this.users = users;
+        this.persons = persons;
         this.codes = codes;
         this.mails = mails;
         this.resets = resets;
@@ -60,7 +63,7 @@ class EmailChanges {
         if (email.equalsIgnoreCase(who.email())) {
             throw ProblemException.invalid("email", "other", "this is your address already");
         }
-        boolean taken = otherHolder(who, email).filter(this::isInUse).isPresent();
+        boolean taken = otherHolder(who, email).filter(persons::hasLogin).isPresent();
         String code = codes.issue(who, email);
         if (taken) {
             mails.taken(email);
@@ -113,13 +116,9 @@ class EmailChanges {
         return directory.findByEmail(email).filter(user -> !user.id().equals(who.sub()));
     }
 
-    private boolean isInUse(DirectoryUser user) {
-        return user.verified() || users.exists(user.id());
-    }
-
     /** An unconfirmed sign-up or a deleted person does not keep an address from whoever reads its mail. */
     private void removeUnused(DirectoryUser holder) {
-        if (isInUse(holder)) {
+        if (persons.hasLogin(holder)) {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "This address has a login already.");
         }
         tenancy.anonymous(() -> sql.update(

@@ -66,10 +66,10 @@ public class KeycloakDirectory implements UserDirectory {
     }
 
     private State state(UserRepresentation user) {
-        if (!Boolean.TRUE.equals(user.isEmailVerified())) {
-            return State.UNVERIFIED;
+        if (!isDisabled(users(), user)) {
+            return State.ACTIVE;
         }
-        return isDisabled(users(), user) ? State.DISABLED : State.ACTIVE;
+        return Boolean.TRUE.equals(user.isEmailVerified()) ? State.DISABLED : State.UNVERIFIED;
     }
 
     /**

@@ -44,6 +44,7 @@ public class Persons {
     private final AddressErasure erasure;
     private final Closing closing;
     private final UserDirectory directory;
+    private final Users users;
     private final SecondFactors factors;
     private final SignInSettings signIn;
     private final IdentityBroker broker;
@@ -59,6 +60,7 @@ public class Persons {
             AddressErasure erasure,
             Closing closing,
             UserDirectory directory,
+            Users users,
             SecondFactors factors,
             SignInSettings signIn,
             IdentityBroker broker,
@@ -72,6 +74,7 @@ public class Persons {
         this.erasure = erasure;
         this.closing = closing;
         this.directory = directory;
+        this.users = users;
         this.factors = factors;
         this.signIn = signIn;
         this.broker = broker;
@@ -168,6 +171,14 @@ public class Persons {
                 who.userId(),
                 who.sub(),
                 now.plus(GRACE));
+    }
+
+    /**
+     * Whether this user is somebody's login, which whoever reads its mail must not take over. An administrator of the
+     * provider can make a login without marking its address as verified.
+     */
+    public boolean hasLogin(UserDirectory.DirectoryUser user) {
+        return user.verified() || users.exists(user.id()) || directory.isStaff(user.id());
     }
 
     /** A sign-up was confirmed for this user of the identity provider: if the person was deleted, it is not any more. */

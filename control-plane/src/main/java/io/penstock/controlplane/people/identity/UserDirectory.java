@@ -6,7 +6,10 @@ import java.util.Optional;
 public interface UserDirectory {
     /** A lockout after wrong passwords changes no state. */
     enum State {
-        /** The user waits for a sign-up's code, or the person has deleted their login. */
+        /**
+         * The user waits for a sign-up's code, or the person has deleted their login. A user that an administrator made and
+         * then disabled can look the same.
+         */
         UNVERIFIED,
         ACTIVE,
         /** The provider's administrator has disabled the user, and nobody else may undo that. */
@@ -15,7 +18,7 @@ public interface UserDirectory {
 
     /** A user there. */
     record DirectoryUser(String id, String email, State state) {
-        /** Whether the address has a login. A sign-up takes over only a user that is not verified. */
+        /** A user that is not verified can still be somebody's login: see {@link Persons#hasLogin}. */
         public boolean verified() {
             return state != State.UNVERIFIED;
         }

@@ -43,7 +43,7 @@ class InvitedSignups {
     String join(String token, String password) {
         String email = invitations.preview(token).email();
         Optional<DirectoryUser> known = directory.findByEmail(email);
-        if (known.isPresent() && known.get().verified()) {
+        if (known.filter(persons::hasLogin).isPresent()) {
             throw ProblemException.of(
                     ErrorCode.ALREADY_EXISTS, "This address has a login already. Sign in, then accept the invitation.");
         }

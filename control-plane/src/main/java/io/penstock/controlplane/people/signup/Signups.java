@@ -137,7 +137,7 @@ public class Signups {
     }
 
     private void prepareOnce(String id, String email, Recipient to, Optional<UserDirectory.DirectoryUser> known) {
-        if (known.isPresent() && known.get().verified()) {
+        if (known.filter(persons::hasLogin).isPresent()) {
             settle(id, SignupState.KNOWN, known.get().id(), null);
             mails.alreadyKnown(to);
             return;

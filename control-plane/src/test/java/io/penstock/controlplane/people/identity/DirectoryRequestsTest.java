@@ -50,15 +50,17 @@ class DirectoryRequestsTest {
     }
 
     @Test
-    void aUserIsActiveOnlyWhileEnabledAndConfirmed() {
+    void aUserIsActiveWhileEnabled() {
         keycloak.on("GET /users", """
                 200 [{'id':'u1','email':'a@x.test','enabled':true,'emailVerified':true},
                      {'id':'u2','email':'b@x.test','enabled':false,'emailVerified':true},
-                     {'id':'u3','email':'c@x.test','enabled':true}]""");
+                     {'id':'u3','email':'c@x.test','enabled':false},
+                     {'id':'u4','email':'d@x.test','enabled':true}]""");
 
         assertThat(directory.findByEmail("A@x.test")).hasValue(new DirectoryUser("u1", "a@x.test", State.ACTIVE));
         assertThat(directory.findByEmail("b@x.test").orElseThrow().state()).isEqualTo(State.DISABLED);
         assertThat(directory.findByEmail("c@x.test").orElseThrow().state()).isEqualTo(State.UNVERIFIED);
+        assertThat(directory.findByEmail("d@x.test").orElseThrow().state()).isEqualTo(State.ACTIVE);
         assertThat(directory.findByEmail("")).isEmpty();
     }
 
