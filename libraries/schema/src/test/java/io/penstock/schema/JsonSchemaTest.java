@@ -289,6 +289,25 @@ class JsonSchemaTest {
                 .startsWith("schema violation");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"'prefixItems':[false]", "'$ref':'#/any','maxItems':0"})
+    void aNewSchemaCannotReachAnIgnoredKeywordByAnAddress(String rule) {
+        String parts = "'any':{},'messages':{'m':{" + rule + "}}}";
+        String latest = "{'$schema':'https://json-schema.org/draft/2020-12/schema',";
+        Map<Integer, Definition> known = Map.of(1, json("{" + parts), 2, json(latest + parts));
+        String referring = "{'$ref':'api#/messages/m'}";
+
+        assertThatThrownBy(() -> parse(SchemaType.JSON, referring, known, new Reference("api", 1)))
+                .hasMessageContaining("Items at api#/messages/m is not checked");
+        String own = "{'$id':'https://x.test/s','not':{'$ref':'s#/messages/m'}," + parts;
+        assertThatThrownBy(() -> json(own)).hasMessageContaining("Items at https://x.test/s#/messages/m is not checked");
+        assertThat(SchemaParser.hasStricterRules(SchemaType.JSON, own.replace('\'', '"'), List.of()))
+                .isTrue();
+        Definition declared = parse(SchemaType.JSON, referring, known, new Reference("api", 2));
+        assertThat(check(bound(declared, known, Binding.Framing.PLAIN, null), "[1]"))
+                .startsWith("schema violation");
+    }
+
     private static Definition imported(String schema, Map<Integer, Definition> known, Reference... references) {
         return SchemaParser.parseImported(SchemaType.JSON, Samples.quoted(schema), List.of(references), known)
                 .definition();

@@ -2,6 +2,7 @@ package io.penstock.schema.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.networknt.schema.Schema;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
 import io.penstock.schema.Definition;
@@ -12,7 +13,9 @@ import io.penstock.schema.format.JsonSource;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -74,13 +77,7 @@ public final class IgnoredKeywords {
         JsonNode declared = root.path("$schema");
         Dialect dialect =
                 MetaSchemas.dialect(declared.asText(Dialects.getDraft7().getId()), source);
-        draft = switch (dialect.getSpecificationVersion()) {
-            case DRAFT_4 -> 4;
-            case DRAFT_6 -> 6;
-            case DRAFT_7 -> 7;
-            case DRAFT_2019_09 -> 8;
-            case DRAFT_2020_12 -> 9;
-        };
+        draft = draftOf(dialect);
         reading = declared.isTextual()
                 ? "the schema is draft " + (draft == 9 ? "2020-12" : draft == 8 ? "2019-09" : String.valueOf(draft))
                 : "the schema is valid only as draft 7";
@@ -118,6 +115,40 @@ public final class IgnoredKeywords {
                         + " because a later draft fails: " + cause);
         return Stream.concat(together, new IgnoredKeywords(read).warnings.values().stream())
                 .toList();
+    }
+
+    private static int draftOf(Dialect dialect) {
+        return switch (dialect.getSpecificationVersion()) {
+            case DRAFT_4 -> 4;
+            case DRAFT_6 -> 6;
+            case DRAFT_7 -> 7;
+            case DRAFT_2019_09 -> 8;
+            case DRAFT_2020_12 -> 9;
+        };
+    }
+
+    /** Refuses compiled schemas that have any. A walk of one document misses what only an address leads to. */
+    static void requireNone(Collection<Schema> compiled) {
+        Optional<String> ignored =
+                compiled.stream().flatMap(IgnoredKeywords::ignoredIn).min(Comparator.naturalOrder());
+        if (ignored.isPresent()) {
+            throw SchemaException.invalid(
+                    ignored.get() + " is not checked in the draft of its document. " + USE_LATEST);
+        }
+    }
+
+    private static Stream<String> ignoredIn(Schema schema) {
+        int draft = draftOf(schema.getSchemaContext().getDialect());
+        JsonNode node = schema.getSchemaNode();
+        return node.propertyStream()
+                .map(Map.Entry::getKey)
+                .filter(keyword -> SINCE.getOrDefault(keyword, 0) > draft
+                        || (draft <= 7 && node.has("$ref") && isRule(keyword)))
+                .map(keyword -> keyword + " at " + schema.getSchemaLocation().toString().replace(JsonCompiler.BASE, ""));
+    }
+
+    private static boolean isRule(String keyword) {
+        return OTHER_RULES.contains(keyword) || WITH_SCHEMAS.contains(keyword);
     }
 
     static boolean needsLaterDraft(Definition schema) {
@@ -181,9 +212,7 @@ public final class IgnoredKeywords {
                 warn(schema, keyword, path, "", "Beside prefixItems, it is called items.");
             } else if (draft <= 7
                     && schema.has("$ref")
-                    && (OTHER_RULES.contains(keyword)
-                            || WITH_SCHEMAS.contains(keyword)
-                            || (keyword.equals("type") && addsAType(schema)))) {
+                    && (isRule(keyword) || (keyword.equals("type") && addsAType(schema)))) {
                 warn(schema, keyword, path, " beside $ref", USE_LATEST);
             }
             if (WITH_NAMED_SCHEMAS.contains(keyword)) {

@@ -47,7 +47,7 @@ import java.util.stream.Stream;
  * references, so checking a message loads and compiles nothing.
  */
 public final class JsonCompiler {
-    private static final String BASE = "https://schema.invalid/";
+    static final String BASE = "https://schema.invalid/";
     private static final int DIALECT_STEPS = 400;
     private static final int KEYWORD_STEPS = 12;
     private static final Set<String> UNCHECKED = Set.of(
@@ -102,13 +102,13 @@ public final class JsonCompiler {
         return read(source, imports, budget).type;
     }
 
-    /** Compiles a new schema. No stream depends on it yet, so it is refused where a reference would fall back to draft 7. */
+    /** Compiles a new schema. No stream depends on it yet, so it is refused where a keyword would have no effect. */
     public static JsonType compileNew(JsonSource source, Map<String, Definition> imports, Budget budget) {
         JsonCompiler compiler = new JsonCompiler(source, imports, Set.of(), budget.rest(), _ -> true);
+        JsonType type;
         try {
-            JsonType type = compiler.run();
+            type = compiler.run();
             budget.spend(compiler.budget.used());
-            return type;
         } catch (SchemaException | Budget.Exhausted e) {
             // This throws the schema's own mistakes.
             compile(source, imports, budget);
@@ -119,6 +119,8 @@ public final class JsonCompiler {
             throw SchemaException.invalid("the references " + names + " have no $schema, and fail in the draft that"
                     + " their keywords need: " + e.getMessage() + ". Refer to corrected versions of them");
         }
+        IgnoredKeywords.requireNone(compiler.schemas.values());
+        return type;
     }
 
     /**

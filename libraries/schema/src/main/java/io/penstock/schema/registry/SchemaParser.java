@@ -60,6 +60,7 @@ public final class SchemaParser {
                 || LOST_LETTER.matcher(text).find()
                 || (type == SchemaType.JSON
                         && (!references.isEmpty()
+                                || text.contains("$ref")
                                 || IgnoredKeywords.hasAny(JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)))));
     }
 
