@@ -62,6 +62,17 @@ class PersonTest extends ApiTest {
     }
 
     @Test
+    void anEarlierLinkSetsNoPasswordWhileTheUserIsDisabled() {
+        Person ines = person("disabled");
+        request(ines.email());
+        String token = token(ines.email());
+        directory.disabledByAdministrator(ines.sub());
+
+        assertThat(confirm(token, "the second password").code()).isEqualTo("state_conflict");
+        assertThat(directory.isPassword(ines.sub(), "the first password")).isTrue();
+    }
+
+    @Test
     void aPasswordCanBeResetAgain() throws SQLException {
         Person ines = person("again");
         request(ines.email());

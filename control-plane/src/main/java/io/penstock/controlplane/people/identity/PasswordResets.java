@@ -34,6 +34,7 @@ public class PasswordResets {
 
     private final Tenancy tenancy;
     private final UserDirectory directory;
+    private final ProviderSessions provider;
     private final PasswordMails mails;
     private final Sql sql;
     private final Background background;
@@ -47,6 +48,7 @@ public class PasswordResets {
     PasswordResets(
             Tenancy tenancy,
             UserDirectory directory,
+            ProviderSessions provider,
             PasswordMails mails,
             Sql sql,
             Background background,
@@ -58,6 +60,7 @@ public class PasswordResets {
             Sessions sessions) {
         this.tenancy = tenancy;
         this.directory = directory;
+        this.provider = provider;
         this.mails = mails;
         this.sql = sql;
         this.background = background;
@@ -140,6 +143,9 @@ public class PasswordResets {
     PasswordResetDone confirm(String token, String password) {
         String hash = hash(token);
         String sub = tenancy.holding(hash, () -> live(hash));
+        if (!provider.isEnabled(sub)) {
+            throw ended();
+        }
         // Refused here: the link still works for a better password.
         directory.replacePassword(sub, password);
         // The link is spent last, so that it can be used again if the directory fails.
