@@ -300,7 +300,8 @@ class JsonSchemaTest {
         assertThatThrownBy(() -> parse(SchemaType.JSON, referring, known, new Reference("api", 1)))
                 .hasMessageContaining("Items at api#/messages/m is not checked");
         String own = "{'$id':'https://x.test/s','not':{'$ref':'s#/messages/m'}," + parts;
-        assertThatThrownBy(() -> json(own)).hasMessageContaining("Items at https://x.test/s#/messages/m is not checked");
+        assertThatThrownBy(() -> json(own))
+                .hasMessageContaining("Items at https://x.test/s#/messages/m is not checked");
         assertThat(SchemaParser.hasStricterRules(SchemaType.JSON, own.replace('\'', '"'), List.of()))
                 .isTrue();
         Definition declared = parse(SchemaType.JSON, referring, known, new Reference("api", 2));

@@ -7,6 +7,7 @@ import io.penstock.broker.Management;
 import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.transport.Lane;
 import io.penstock.protocol.SubjectTree;
@@ -374,7 +375,8 @@ public final class InterestGraph {
         if (sub.target() instanceof SubscriptionTarget.Handler handler) {
             return handler.function().isStream() || handler.scope() == SubscriptionTarget.Scope.NODE;
         }
-        return sub.isRemote() && sub.account().streamFor(subject) != null;
+        StreamSubjects stream = sub.isRemote() ? sub.account().streamFor(subject) : null;
+        return stream != null && stream.maySubscribeTo(sub.pattern());
     }
 
     /** See {@link InternalClient#streamsChanged}. */

@@ -239,6 +239,26 @@ class SlowLinkWireTest {
         }
     }
 
+    @Test
+    void aWatcherOnAnotherNodeDoesNotStandInForAStreamThatIsBeingCreated() throws Exception {
+        try (TestingClient observer = nodes.connect(leader, "a");
+                TestingClient watcher = connectAwayFromNewStream(observer, "early", 1, "a")) {
+            Subscription watched = watcher.nats().subscribe("late.*");
+            TestingClient.eventually().until(() -> {
+                observer.nats().publish("late.in", null);
+                return watched.nextMessage(Duration.ofMillis(100)) != null;
+            });
+            observer.nats().jetStream().publish("early", null);
+            observer.require(
+                    "CONSUMER.CREATE.early.d",
+                    "{'stream_name':'early','config':{'durable_name':'d','deliver_subject':'late.in','ack_policy':'none'}}");
+
+            observer.require("STREAM.CREATE.late", "{'name':'late','subjects':['late.>'],'num_replicas':3}");
+
+            observer.await("STREAM.INFO.late", "/state/messages", 1);
+        }
+    }
+
     private TestingClient connectAwayFromNewStream(TestingClient admin, String stream, int nodesAway, String user)
             throws Exception {
         admin.stream(stream, "'num_replicas':3");

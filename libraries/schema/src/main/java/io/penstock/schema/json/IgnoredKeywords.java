@@ -142,9 +142,10 @@ public final class IgnoredKeywords {
         JsonNode node = schema.getSchemaNode();
         return node.propertyStream()
                 .map(Map.Entry::getKey)
-                .filter(keyword -> SINCE.getOrDefault(keyword, 0) > draft
-                        || (draft <= 7 && node.has("$ref") && isRule(keyword)))
-                .map(keyword -> keyword + " at " + schema.getSchemaLocation().toString().replace(JsonCompiler.BASE, ""));
+                .filter(keyword ->
+                        SINCE.getOrDefault(keyword, 0) > draft || (draft <= 7 && node.has("$ref") && isRule(keyword)))
+                .map(keyword ->
+                        keyword + " at " + schema.getSchemaLocation().toString().replace(JsonCompiler.BASE, ""));
     }
 
     private static boolean isRule(String keyword) {
