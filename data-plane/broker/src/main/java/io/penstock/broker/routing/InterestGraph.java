@@ -373,7 +373,8 @@ public final class InterestGraph {
     /** A route does not tell a stream from a client, so the catalog decides for other servers. */
     private static boolean isStreamOrService(SubscriptionEntry sub, String subject) {
         if (sub.target() instanceof SubscriptionTarget.Handler handler) {
-            return handler.function().isStream() || handler.scope() == SubscriptionTarget.Scope.NODE;
+            return (handler.function().isStream() && !sub.isImport())
+                    || handler.scope() == SubscriptionTarget.Scope.NODE;
         }
         StreamSubjects stream = sub.isRemote() ? sub.account().streamFor(subject) : null;
         return stream != null && stream.maySubscribeTo(sub.pattern());

@@ -210,6 +210,27 @@ class AccountsTest {
     }
 
     @Test
+    void aStreamWithAWildcardIsAReceiverOnlyInItsOwnAccount() {
+        b.addInterestListener(new InterestListener() {
+            @Override
+            public void subscribed(Subscription subscription) {
+                a.subscribeShadow(subscription, subscription.pattern(), subject -> subject);
+            }
+
+            @Override
+            public void unsubscribed(Subscription subscription) {}
+        });
+        InternalClient importer = b.internalClient(ConnectionKind.JETSTREAM);
+        InternalClient exporter = a.internalClient(ConnectionKind.JETSTREAM);
+
+        importer.subscribe("deliver.*", (InternalClient.StreamHandler) _ -> {});
+
+        assertThat(importer.hasReceiver("deliver.1", "")).isTrue();
+        assertThat(exporter.hasInterest("deliver.1")).isTrue();
+        assertThat(exporter.hasReceiver("deliver.1", "")).isFalse();
+    }
+
+    @Test
     void interestListenersSeeClientSubscriptionsOnly() throws Exception {
         List<String> seen = new CopyOnWriteArrayList<>();
         InterestListener listener = new InterestListener() {
