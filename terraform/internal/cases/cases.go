@@ -112,6 +112,8 @@ resource "penstock_consumer" "pinned" {
   max_deliver         = 3
   dead_letter_subject = "dead.pinned"
   key_token           = 2
+  key_limit           = 3
+  rate                = "600 / min"
   hold                = "15m"
   nak_delay           = ["1s", "60s"]
   priority_groups     = ["jobs"]

@@ -87,7 +87,9 @@ var consumerNotes = []kind.Attr{
 	{Name: "priority_policy", Doc: "How groups share; pull only"},
 	{Name: "priority_timeout", Doc: "How long a pinned client may be silent"},
 	{Name: "dead_letter_subject", Check: check.LiteralSubject, Doc: "Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. They wait while there is none"},
-	{Name: "key_token", Min: 1, Max: 255, Doc: "At most one message for each value of this subject token is in flight, in order; 1 is the first token"},
+	{Name: "key_token", Min: 1, Max: 255, Doc: "The values of this subject token are keys, which take turns; 1 is the first token. Without `key_limit`, each key has one message in flight, in order"},
+	{Name: "key_limit", Min: 1, Max: 1000, Doc: "Each key has at most this many messages with workers, in any order. Needs `key_token`"},
+	{Name: "rate", Doc: "The most deliveries in a time, including retries, such as `50/s`, `600/m` or `1000 per hour`"},
 	{Name: "hold", Doc: "A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once"},
 	{Name: "nak_delay", Doc: "Delays after a nak that names no delay, by delivery count; the last one repeats"},
 	{Name: "pause_until", Doc: "Deliver nothing until then. The actions pause and resume are for what no configuration should hold"},
@@ -197,7 +199,7 @@ func validateAcks(config kind.Values) []engine.Fault {
 			faults = append(faults, engine.Fault{Attr: name, Text: `Only with ack_policy = "explicit" or "all".`})
 		}
 	}
-	for _, name := range []string{"key_token", "hold"} {
+	for _, name := range []string{"key_token", "key_limit", "hold"} {
 		if known(config, name) && policy != "" && policy != "explicit" {
 			faults = append(faults, engine.Fault{Attr: name, Text: `Only with ack_policy = "explicit".`})
 		}

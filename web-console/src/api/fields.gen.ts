@@ -131,6 +131,8 @@ export const CONSUMER_FIELDS: readonly ApiField[] = [
   { name: "metadata", type: "map" },
   { name: "dead_letter_subject", type: "text" },
   { name: "key_token", type: "number" },
+  { name: "key_limit", type: "number" },
+  { name: "rate", type: "text" },
   { name: "hold", type: "duration" },
   { name: "nak_delay", type: "durations" },
   { name: "managed_fields", type: "list" },

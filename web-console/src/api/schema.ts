@@ -7544,9 +7544,19 @@ export interface components {
             dead_letter_subject?: string;
             /**
              * Format: int64
-             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             * @description The values of this subject token (1 is the first) are keys, which take turns. Without `key_limit`, each key has one message in flight, in order. Kept as the metadata `penstock.key_token`.
              */
             key_token?: number;
+            /**
+             * Format: int64
+             * @description Each key has at most this many messages with workers, up to 1000, in any order. Needs `key_token`. Kept as the metadata `penstock.key_limit`.
+             */
+            key_limit?: number;
+            /**
+             * @description The most deliveries in a time, including retries, such as `50/s`, `600/m` or `1000 per hour`. Kept as the metadata `penstock.rate`.
+             * @example 50/s
+             */
+            rate?: string;
             /**
              * Format: duration-go
              * @description A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`.
@@ -7722,9 +7732,19 @@ export interface components {
             dead_letter_subject?: string;
             /**
              * Format: int64
-             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             * @description The values of this subject token (1 is the first) are keys, which take turns. Without `key_limit`, each key has one message in flight, in order. Kept as the metadata `penstock.key_token`.
              */
             key_token?: number;
+            /**
+             * Format: int64
+             * @description Each key has at most this many messages with workers, up to 1000, in any order. Needs `key_token`. Kept as the metadata `penstock.key_limit`.
+             */
+            key_limit?: number;
+            /**
+             * @description The most deliveries in a time, including retries, such as `50/s`, `600/m` or `1000 per hour`. Kept as the metadata `penstock.rate`.
+             * @example 50/s
+             */
+            rate?: string;
             /**
              * Format: duration-go
              * @description A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`.
@@ -7745,6 +7765,25 @@ export interface components {
             consumer: components["schemas"]["Consumer"];
             changes: components["schemas"]["FieldChange"][];
             impact?: components["schemas"]["UpdateImpact"];
+        };
+        ConsumerKey: {
+            /** @description Empty for subjects that have too few tokens. */
+            key: string;
+            /**
+             * Format: int64
+             * @description Messages that the consumer has passed over and not yet delivered.
+             */
+            waiting: number;
+            /**
+             * Format: int64
+             * @description Messages that are with workers.
+             */
+            running: number;
+            /**
+             * Format: int64
+             * @description Messages that wait to be delivered again.
+             */
+            retrying: number;
         };
         ConsumerLimits: {
             /**
@@ -7872,9 +7911,19 @@ export interface components {
             dead_letter_subject?: string | null;
             /**
              * Format: int64
-             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             * @description The values of this subject token (1 is the first) are keys, which take turns. Without `key_limit`, each key has one message in flight, in order. Kept as the metadata `penstock.key_token`.
              */
             key_token?: number | null;
+            /**
+             * Format: int64
+             * @description Each key has at most this many messages with workers, up to 1000, in any order. Needs `key_token`. Kept as the metadata `penstock.key_limit`.
+             */
+            key_limit?: number | null;
+            /**
+             * @description The most deliveries in a time, including retries, such as `50/s`, `600/m` or `1000 per hour`. Kept as the metadata `penstock.rate`.
+             * @example 50/s
+             */
+            rate?: string | null;
             /**
              * Format: duration-go
              * @description A message stays with its worker while the worker is connected, for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`.
@@ -7887,7 +7936,7 @@ export interface components {
             managed_fields?: string[] | null;
         };
         ConsumerStatus: {
-            /** @description Null, or `ack_window_full`, `keys_blocked`, `paused`, `nobody_pulling`, `filter_matches_nothing`, `archive_unavailable` or `dead_letter_refused`. New ones may be added. */
+            /** @description Null, or `ack_window_full`, `keys_blocked`, `rate_limited`, `paused`, `nobody_pulling`, `filter_matches_nothing`, `archive_unavailable` or `dead_letter_refused`. New ones may be added. */
             stall_reason: string | null;
             stall_detail: string | null;
             /** Format: uint64 */
@@ -7907,6 +7956,8 @@ export interface components {
             dead_letters: components["schemas"]["DeadLetterCounts"] | null;
             /** @description The running or last one. */
             redrive: components["schemas"]["Redrive"] | null;
+            /** @description With `key_token`, the five keys with most waiting messages. */
+            keys?: components["schemas"]["ConsumerKey"][];
         };
         ConsumerSummary: {
             stream_name: string;

@@ -25,6 +25,8 @@ const FIELD_OF: Record<string, keyof ConsumerForm> = {
   max_deliver: 'maxDeliver',
   dead_letter_subject: 'deadSubject',
   key_token: 'keyToken',
+  key_limit: 'keyLimit',
+  rate: 'rate',
   max_ack_pending: 'maxAckPending',
   opt_start_seq: 'startSeq',
   opt_start_time: 'startTime',
@@ -68,13 +70,20 @@ const DELIVER = [
 export function ConsumerFields({ form, streamName, stream, taken, editing }: Props) {
   const values = form.values;
   const kept = stream?.subjects ?? [];
-  const outside = kept.length ? values.filters.find((filter) => !kept.some((subject) => subjectsOverlap(filter, subject))) : undefined;
+  const outside = kept.length
+    ? values.filters.find((filter) => !kept.some((subject) => subjectsOverlap(filter, subject)))
+    : undefined;
   return (
     <>
       <div className="form-group">
         <h2>Identity</h2>
         <div>
-          <NameField form={form} taken={taken ? `${values.name} exists already on ${streamName}.` : null} free={`Free on ${streamName}`} fixed={editing ? 'Fixed: clients know the consumer by it.' : null} />
+          <NameField
+            form={form}
+            taken={taken ? `${values.name} exists already on ${streamName}.` : null}
+            free={`Free on ${streamName}`}
+            fixed={editing ? 'Fixed: clients know the consumer by it.' : null}
+          />
           <TextField form={form} path="description" label="Description" optional />
           <MetadataField {...textProps(form, 'metadata')} />
         </div>
@@ -86,10 +95,21 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
             label="Filter subjects"
             optional
             error={form.errors.filters}
-            help={outside ? `${outside} matches nothing that ${streamName} keeps (${kept.join(', ')}).` : 'Empty takes every subject of the stream.'}
+            help={
+              outside
+                ? `${outside} matches nothing that ${streamName} keeps (${kept.join(', ')}).`
+                : 'Empty takes every subject of the stream.'
+            }
           >
             {(id, described) => (
-              <SubjectInput id={id} describedBy={described} subjects={values.filters} wrong={Boolean(form.errors.filters)} placeholder={kept[0] ?? 'add a subject'} onChange={(filters) => form.setFieldValue('filters', filters)} />
+              <SubjectInput
+                id={id}
+                describedBy={described}
+                subjects={values.filters}
+                wrong={Boolean(form.errors.filters)}
+                placeholder={kept[0] ?? 'add a subject'}
+                onChange={(filters) => form.setFieldValue('filters', filters)}
+              />
             )}
           </Field>
           {editing ? (
@@ -99,13 +119,29 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
               why="Fixed: where it stands now is its own. A new consumer may start elsewhere."
             />
           ) : (
-            <Choice label="Start with" value={values.deliver} onChange={(value) => form.setFieldValue('deliver', value)} options={DELIVER} />
+            <Choice
+              label="Start with"
+              value={values.deliver}
+              onChange={(value) => form.setFieldValue('deliver', value)}
+              options={DELIVER}
+            />
           )}
           {!editing && values.deliver === 'by_start_sequence' ? (
-            <SequenceField label="Sequence" placeholder="" {...textProps(form, 'startSeq')} help={stream ? `Kept now: ${count(stream.state.first_seq)} to ${count(stream.state.last_seq)}.` : null} />
+            <SequenceField
+              label="Sequence"
+              placeholder=""
+              {...textProps(form, 'startSeq')}
+              help={stream ? `Kept now: ${count(stream.state.first_seq)} to ${count(stream.state.last_seq)}.` : null}
+            />
           ) : null}
-          {!editing && values.deliver === 'by_start_time' ? <TimeField label="Time" {...textProps(form, 'startTime')} /> : null}
-          <CheckField checked={values.headersOnly} onChange={(checked) => form.setFieldValue('headersOnly', checked)} text="Deliver headers only, no payload" />
+          {!editing && values.deliver === 'by_start_time' ? (
+            <TimeField label="Time" {...textProps(form, 'startTime')} />
+          ) : null}
+          <CheckField
+            checked={values.headersOnly}
+            onChange={(checked) => form.setFieldValue('headersOnly', checked)}
+            text="Deliver headers only, no payload"
+          />
           <More title="Replay, sampling" open={(!editing && values.replay === 'original') || values.sample !== ''}>
             {editing ? (
               <Locked label="Replay" value={values.replay} why="Fixed when the consumer is made." />
@@ -121,7 +157,13 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
                 ]}
               />
             )}
-            <PercentField label="Sample acknowledgements" {...textProps(form, 'sample')} optional placeholder="0" help="Percent of them that are reported with their latency." />
+            <PercentField
+              label="Sample acknowledgements"
+              {...textProps(form, 'sample')}
+              optional
+              placeholder="0"
+              help="Percent of them that are reported with their latency."
+            />
           </More>
         </div>
       </div>

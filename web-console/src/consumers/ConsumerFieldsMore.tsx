@@ -1,4 +1,4 @@
-import { type ConsumerForm, consumerReadings, type ConsumerFormApi } from './consumer-model';
+import { type ConsumerForm, consumerReadings, type ConsumerFormApi, hasKeys } from './consumer-model';
 import { Choice, Field } from '../ui/Field';
 import { CheckField, Locked, More, TextField } from '../ui/FormFields';
 import { SubjectInput } from '../streams/SubjectInput';
@@ -156,7 +156,7 @@ function KeyToken({ form, example }: Pick<Props, 'form'> & { example: string | u
       label="Order by key: subject token"
       optional
       placeholder="no order"
-      help={`One message at a time for each value of this token, with any number of workers. In orders.eu.4711, token 3 is 4711.${same}${beyond}`}
+      help={`The values of this token take turns, each with one message at a time. In orders.eu.4711, token 3 is 4711.${same}${beyond}`}
       {...textProps(form, 'keyToken')}
     />
   );
@@ -185,6 +185,23 @@ export function PullOrPush({ form, editing, example }: Props & { example: string
           />
         )}
         {values.ack === 'explicit' ? <KeyToken form={form} example={example} /> : null}
+        {hasKeys(values) ? (
+          <CountField
+            label="Messages of a key at a time"
+            optional
+            placeholder="one, in order"
+            help="With a number, a key's messages run in any order, and one that waits for a retry holds up no other."
+            {...textProps(form, 'keyLimit')}
+          />
+        ) : null}
+        <TextField
+          form={form}
+          path="rate"
+          label="Delivery rate"
+          optional
+          placeholder="no limit"
+          help="For all workers together, including retries: 50/s, 600/m or 1,000 per hour."
+        />
         {values.type === 'pull' ? <Priority form={form} /> : null}
         {values.type === 'pull' ? (
           <More title="Pull limits" open={pullSet}>

@@ -3,8 +3,7 @@ import { IconHistory, IconPencil, IconPlayerPause, IconPlayerPlay, IconTrash } f
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useMemo, useState } from 'react';
 import { ObjectFindings } from '../frame/ObjectFindings';
-import { useQuery } from '../api/use-query';
-import { api, dryBody } from '../api/client';
+import { api } from '../api/client';
 import { asApiError } from '../api/error';
 import { useAccount, useConsumer, useRefresh, useStream } from '../api/queries';
 import type { Consumer, Stream } from '../api/types';
@@ -13,9 +12,7 @@ import { ConsumerClients } from '../connections/ConsumerClients';
 import { Charts } from '../history/Charts';
 import { consumerCharts } from '../history/specs';
 import { ackWindow } from '../lib/account-words';
-import { configValue } from '../lib/config-words';
-import { big, count, exactTime, lastTime, plural, rate } from '../lib/format';
-import { usePrefs } from '../lib/prefs';
+import { big, count, lastTime, plural, rate } from '../lib/format';
 import { STALL_FINDINGS } from './consumer-stall';
 import { lagTime } from '../lib/lag';
 import { filtersOf } from '../lib/stream-words';
@@ -40,47 +37,29 @@ import { RedriveNote } from '../dead-letters/RedriveNote';
 import { AnswersSection } from './AnswersSection';
 import { ConnectorNote, useOwner } from './ConnectorNote';
 import { PauseDialog, resume } from './PauseDialog';
+import { KeysSection } from './KeysSection';
 import { PendingSection } from './PendingSection';
 import { PinsSection } from './PinsSection';
+import { SettingsSection } from './SettingsSection';
+import { useDeleteImpact } from './use-delete-impact';
 import { StallNote } from './StallNote';
 import { WorkerSection } from './WorkerSection';
 import { MoveDialog } from './MoveDialog';
 import type { Move } from './move-search';
 import { ManagedFields } from '../streams/ManagedFields';
 import { natsCommand } from '../lib/shell';
-import { removalFigures, removalOf } from '../lib/removal';
-
-const SETTINGS: [keyof Consumer, string][] = [
-  ['deliver_policy', 'Deliver'],
-  ['opt_start_seq', 'Start sequence'],
-  ['ack_policy', 'Ack policy'],
-  ['ack_wait', 'Ack wait'],
-  ['backoff', 'Backoff'],
-  ['hold', 'Hold'],
-  ['nak_delay', 'Nak delays'],
-  ['max_deliver', 'Maximum deliveries'],
-  ['dead_letter_subject', 'Dead-letter subject'],
-  ['max_ack_pending', 'Maximum pending acks'],
-  ['key_token', 'Ordered by token'],
-  ['priority_policy', 'Priority'],
-  ['priority_groups', 'Priority groups'],
-  ['priority_timeout', 'Priority timeout'],
-  ['max_waiting', 'Maximum waiting pulls'],
-  ['max_batch', 'Maximum batch'],
-  ['max_expires', 'Maximum pull wait'],
-  ['replay_policy', 'Replay'],
-  ['headers_only', 'Headers only'],
-  ['inactive_threshold', 'Inactive threshold'],
-  ['deliver_subject', 'Delivers to'],
-  ['deliver_group', 'Queue group'],
-  ['idle_heartbeat', 'Heartbeat'],
-];
+import { removalFigures } from '../lib/removal';
 
 export function ConsumerPage() {
-  const { account, stream: streamName, consumer: name } = useParams({ from: '/accounts/$account/streams/$stream/consumers/$consumer' });
+  const {
+    account,
+    stream: streamName,
+    consumer: name,
+  } = useParams({ from: '/accounts/$account/streams/$stream/consumers/$consumer' });
   const query = useConsumer(account, streamName, name);
   const stream = useStream(account, streamName);
-  if (query.isPending || stream.isPending) return <Loading what={`consumer ${name}`} columns={['Position', 'Behind', 'Unacknowledged']} rows={4} />;
+  if (query.isPending || stream.isPending)
+    return <Loading what={`consumer ${name}`} columns={['Position', 'Behind', 'Unacknowledged']} rows={4} />;
   if (!query.data || !stream.data) {
     const error = asApiError(query.error ?? stream.error);
     if (error.status === 404) {
@@ -90,18 +69,38 @@ export function ConsumerPage() {
             No consumer <span className="mono break">{name}</span> on <span className="mono break">{streamName}</span>
           </h1>
           <p className="ink2">It may have been deleted, or was ephemeral and ended with its client.</p>
-          <ButtonLink look="primary" to="/accounts/$account/streams/$stream" params={{ account, stream: streamName }} search={{ tab: 'consumers' }}>
+          <ButtonLink
+            look="primary"
+            to="/accounts/$account/streams/$stream"
+            params={{ account, stream: streamName }}
+            search={{ tab: 'consumers' }}
+          >
             Consumers of {streamName}
           </ButtonLink>
         </div>
       );
     }
-    return <ErrorPanel page what={`Consumer ${name} could not be read`} error={error} safe="Its clients are not affected by this page." onRetry={() => void query.refetch()} />;
+    return (
+      <ErrorPanel
+        page
+        what={`Consumer ${name} could not be read`}
+        error={error}
+        safe="Its clients are not affected by this page."
+        onRetry={() => void query.refetch()}
+      />
+    );
   }
   return (
     <>
       {query.error ? <Reconnecting query={{ ...query, error: asApiError(query.error) }} /> : null}
-      <Detail account={account} consumer={query.data} stream={stream.data} readAt={query.dataUpdatedAt} streamReadAt={stream.dataUpdatedAt} stale={Boolean(query.error)} />
+      <Detail
+        account={account}
+        consumer={query.data}
+        stream={stream.data}
+        readAt={query.dataUpdatedAt}
+        streamReadAt={stream.dataUpdatedAt}
+        stale={Boolean(query.error)}
+      />
     </>
   );
 }
@@ -110,22 +109,6 @@ export function ConsumerPage() {
 function lastActive({ consumer_seq: seq, last_active: time }: Consumer['delivered'], now: number): string {
   if (time) return lastTime(time, now);
   return big(seq) > 0n ? 'last time unknown' : 'never';
-}
-
-/** What the broker would stop, asked when the dialog opens; until it answers, what the page knows. */
-function useDeleteImpact(account: string, consumer: Consumer, asked: boolean) {
-  const query = useQuery({
-    queryKey: ['delete-impact', account, consumer.stream_name, consumer.name, consumer.etag],
-    enabled: asked,
-    staleTime: 0,
-    queryFn: async () =>
-      dryBody(
-        await api.DELETE('/v1/accounts/{account}/streams/{stream}/consumers/{consumer}', {
-          params: { path: { account, stream: consumer.stream_name, consumer: consumer.name }, header: { 'If-Match': consumer.etag }, query: { dry_run: true } },
-        }),
-      ),
-  });
-  return { ...(query.data?.affected ?? consumer), removal: query.data ? removalOf(query.data) : null };
 }
 
 interface Props {
@@ -140,11 +123,11 @@ interface Props {
 function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Props) {
   const navigate = useNavigate();
   const refresh = useRefresh();
-  const { zone } = usePrefs();
   const now = useNow(2_000);
   const [dialog, setDialog] = useState<'pause' | 'delete' | null>(null);
   const { move } = useSearch({ from: '/accounts/$account/streams/$stream/consumers/$consumer/' });
-  const setMove = (next?: Move) => void navigate({ to: '.', search: { move: next }, replace: true, resetScroll: false });
+  const setMove = (next?: Move) =>
+    void navigate({ to: '.', search: { move: next }, replace: true, resetScroll: false });
   const no = useDenied('consumers:write');
   const owner = useOwner(consumer);
   const health = owner ? null : consumer.health;
@@ -154,22 +137,36 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
   const rates = useRates(
     `consumer/${account}`,
     useMemo(
-      () => new Map([[`${key}/out`, big(consumer.delivered.consumer_seq)], [`${key}/ack`, big(consumer.ack_floor.consumer_seq)]]),
+      () =>
+        new Map([
+          [`${key}/out`, big(consumer.delivered.consumer_seq)],
+          [`${key}/ack`, big(consumer.ack_floor.consumer_seq)],
+        ]),
       [key, consumer.delivered.consumer_seq, consumer.ack_floor.consumer_seq],
     ),
     readAt,
   );
-  const inflow = useRates(`streams/${account}`, useMemo(() => new Map([[stream.name, big(stream.state.last_seq)]]), [stream.name, stream.state.last_seq]), streamReadAt)(stream.name);
+  const inflow = useRates(
+    `streams/${account}`,
+    useMemo(() => new Map([[stream.name, big(stream.state.last_seq)]]), [stream.name, stream.state.last_seq]),
+    streamReadAt,
+  )(stream.name);
   const out = rates(`${key}/out`);
   const acked = rates(`${key}/ack`);
   const ackFloor = consumer.ack_policy === 'none' ? consumer.delivered.stream_seq : consumer.ack_floor.stream_seq;
-  const line = timeline({ firstSeq: stream.state.first_seq, lastSeq: stream.state.last_seq, ackFloor, delivered: consumer.delivered.stream_seq });
+  const line = timeline({
+    firstSeq: stream.state.first_seq,
+    lastSeq: stream.state.last_seq,
+    ackFloor,
+    delivered: consumer.delivered.stream_seq,
+  });
   const filters = filtersOf(consumer);
   const behind = big(consumer.num_pending) + BigInt(consumer.num_ack_pending);
   const empty = stream.state.last_seq === '0';
   const impact = useDeleteImpact(account, consumer, dialog === 'delete');
   const resuming = useWrite({ changes: ['consumer', 'consumers'], send: () => resume(account, consumer) });
-  const onResume = () => resuming.mutate(undefined, { onSuccess: () => noteDone(`Consumer ${consumer.name} resumed.`) });
+  const onResume = () =>
+    resuming.mutate(undefined, { onSuccess: () => noteDone(`Consumer ${consumer.name} resumed.`) });
 
   return (
     <>
@@ -178,7 +175,11 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         title={
           <>
             <span className="mono break">{consumer.name}</span>
-            {stale ? <StateMark state="stale">Old values</StateMark> : health?.reason !== 'redelivering' ? null : <StateMark state={health.state}>{health.message}</StateMark>}
+            {stale ? (
+              <StateMark state="stale">Old values</StateMark>
+            ) : health?.reason !== 'redelivering' ? null : (
+              <StateMark state={health.state}>{health.message}</StateMark>
+            )}
           </>
         }
         facts={
@@ -191,36 +192,55 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </>
         }
         actions={
-          consumer.standby ? null : owner && !owner.gone ? consumer.paused && <Button blocked={no} onClick={onResume}>Resume</Button> : <>
-            {owner ? null : <CopyTerraform kind="consumer" object={consumer} what={`consumer ${consumer.name}`} />}
-            <GuardedLink needs="consumers:write" to="/accounts/$account/streams/$stream/consumers/$consumer/edit" params={{ account, stream: stream.name, consumer: consumer.name }}>
-              <IconPencil size={15} stroke={1.6} aria-hidden="true" />
-              Edit
-            </GuardedLink>
-            {consumer.paused ? (
-              <Button blocked={no ?? (resuming.isPending ? 'The call is under way.' : null)} onClick={onResume}>
-                <IconPlayerPlay size={15} stroke={1.6} aria-hidden="true" />
+          consumer.standby ? null : owner && !owner.gone ? (
+            consumer.paused && (
+              <Button blocked={no} onClick={onResume}>
                 Resume
               </Button>
-            ) : (
-              <Button blocked={no} onClick={() => setDialog('pause')}>
-                <IconPlayerPause size={15} stroke={1.6} aria-hidden="true" />
-                Pause
+            )
+          ) : (
+            <>
+              {owner ? null : <CopyTerraform kind="consumer" object={consumer} what={`consumer ${consumer.name}`} />}
+              <GuardedLink
+                needs="consumers:write"
+                to="/accounts/$account/streams/$stream/consumers/$consumer/edit"
+                params={{ account, stream: stream.name, consumer: consumer.name }}
+              >
+                <IconPencil size={15} stroke={1.6} aria-hidden="true" />
+                Edit
+              </GuardedLink>
+              {consumer.paused ? (
+                <Button blocked={no ?? (resuming.isPending ? 'The call is under way.' : null)} onClick={onResume}>
+                  <IconPlayerPlay size={15} stroke={1.6} aria-hidden="true" />
+                  Resume
+                </Button>
+              ) : (
+                <Button blocked={no} onClick={() => setDialog('pause')}>
+                  <IconPlayerPause size={15} stroke={1.6} aria-hidden="true" />
+                  Pause
+                </Button>
+              )}
+              <Button blocked={no} onClick={() => setMove('hour')}>
+                <IconHistory size={15} stroke={1.6} aria-hidden="true" />
+                Replay or skip
               </Button>
-            )}
-            <Button blocked={no} onClick={() => setMove('hour')}>
-              <IconHistory size={15} stroke={1.6} aria-hidden="true" />
-              Replay or skip
-            </Button>
-            <MoreActions what="delete" blocked={no}>
-              <Menu.Item data-autofocus className="menu-item danger" onClick={() => setDialog('delete')} leftSection={<IconTrash size={16} stroke={1.6} aria-hidden="true" />}>
-                Delete consumer
-              </Menu.Item>
-            </MoreActions>
-          </>
+              <MoreActions what="delete" blocked={no}>
+                <Menu.Item
+                  data-autofocus
+                  className="menu-item danger"
+                  onClick={() => setDialog('delete')}
+                  leftSection={<IconTrash size={16} stroke={1.6} aria-hidden="true" />}
+                >
+                  Delete consumer
+                </Menu.Item>
+              </MoreActions>
+            </>
+          )
         }
       />
-      {resuming.call.error ? <ErrorPanel what="The consumer was not resumed" error={resuming.call.error} onRetry={onResume} /> : null}
+      {resuming.call.error ? (
+        <ErrorPanel what="The consumer was not resumed" error={resuming.call.error} onRetry={onResume} />
+      ) : null}
       {consumer.standby ? (
         <Note tone="held" title="Standby: it delivers nothing here.">
           Workers use the live stream.
@@ -230,7 +250,10 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
       ) : stale ? null : (
         <StallNote consumer={consumer} />
       )}
-      <ObjectFindings of={{ stream: stream.name, consumer: consumer.name }} only={({ kind }) => Boolean(owner) || !STALL_FINDINGS.includes(kind)} />
+      <ObjectFindings
+        of={{ stream: stream.name, consumer: consumer.name }}
+        only={({ kind }) => Boolean(owner) || !STALL_FINDINGS.includes(kind)}
+      />
       <RedriveNote account={account} stream={stream.name} consumer={consumer.name} redrive={consumer.status?.redrive} />
       <Section
         first
@@ -243,7 +266,11 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </>
         }
         aside={line.broken ? 'not to scale left of the break' : null}
-        end={behind === 0n ? 'no backlog' : `${plural(behind, filters.length ? 'matching message' : 'message')}${typeof consumer.lag_seconds === 'number' ? `, ${lagTime(consumer)}` : ''} behind`}
+        end={
+          behind === 0n
+            ? 'no backlog'
+            : `${plural(behind, filters.length ? 'matching message' : 'message')}${typeof consumer.lag_seconds === 'number' ? `, ${lagTime(consumer)}` : ''} behind`
+        }
       >
         {empty ? (
           <p className="ink2">The stream has had no message yet.</p>
@@ -260,7 +287,10 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
       </Section>
       <div className="columns">
         <div>
-          {owner || consumer.standby || consumer.type !== 'pull' ? null : <WorkerSection key={key} account={account} consumer={consumer} />}
+          {owner || consumer.standby || consumer.type !== 'pull' ? null : (
+            <WorkerSection key={key} account={account} consumer={consumer} />
+          )}
+          <KeysSection consumer={consumer} />
           {consumer.ack_policy === 'none' ? null : <PendingSection consumer={consumer} />}
           <Section title="Now" aside="rates are measured while this page is open">
             <table>
@@ -274,7 +304,9 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
                 {consumer.ack_policy === 'none' ? null : (
                   <tr>
                     <td className="ink2">Acknowledged in order</td>
-                    <td className="num bold">{acked === null ? <span className="ink3">measuring</span> : rate(acked)}</td>
+                    <td className="num bold">
+                      {acked === null ? <span className="ink3">measuring</span> : rate(acked)}
+                    </td>
                     <td className="num ink3">{lastActive(consumer.ack_floor, now)}</td>
                   </tr>
                 )}
@@ -297,20 +329,14 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </Section>
         </div>
         <div>
-          <ConsumerClients accountId={account} stream={stream.name} consumer={consumer.name} deliverSubject={consumer.deliver_subject} />
+          <ConsumerClients
+            accountId={account}
+            stream={stream.name}
+            consumer={consumer.name}
+            deliverSubject={consumer.deliver_subject}
+          />
           {consumer.ack_policy === 'none' ? null : <AnswersSection consumer={consumer} />}
-          <Section title="Settings">
-            <dl className="pairs">
-              {SETTINGS.filter(([field]) => consumer[field] !== undefined && consumer[field] !== null && consumer[field] !== '').map(([field, label]) => (
-                <div key={label} style={{ display: 'contents' }}>
-                  <dt>{label}</dt>
-                  <dd>{configValue(String(field), consumer[field])}</dd>
-                </div>
-              ))}
-              <dt>Created</dt>
-              <dd>{exactTime(consumer.created_at, zone)}</dd>
-            </dl>
-          </Section>
+          <SettingsSection consumer={consumer} />
           <ManagedFields account={account} stream={stream.name} kind="consumer" config={consumer} />
         </div>
       </div>
@@ -322,7 +348,9 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         )}
       </Section>
       <PauseDialog account={account} consumer={consumer} opened={dialog === 'pause'} onClose={() => setDialog(null)} />
-      {move && !consumer.standby ? <MoveDialog key={`${key}/${move}`} consumer={consumer} initial={move} onClose={() => setMove()} /> : null}
+      {move && !consumer.standby ? (
+        <MoveDialog key={`${key}/${move}`} consumer={consumer} initial={move} onClose={() => setMove()} />
+      ) : null}
       <DangerDialog
         opened={dialog === 'delete'}
         onClose={() => setDialog(null)}
@@ -331,16 +359,28 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         impact={[
           { what: 'Unacknowledged messages', figure: count(impact.num_ack_pending), more: 'their acks are refused' },
           { what: 'Pulls that end', figure: count(impact.num_waiting) },
-          { what: 'Not yet delivered', figure: count(impact.num_pending), more: stream.retention === 'interest' ? 'removed unless another consumer wants them' : `stay in ${stream.name}` },
+          {
+            what: 'Not yet delivered',
+            figure: count(impact.num_pending),
+            more:
+              stream.retention === 'interest' ? 'removed unless another consumer wants them' : `stay in ${stream.name}`,
+          },
           ...(impact.removal ? [{ what: 'Stored messages removed', ...removalFigures(impact.removal) }] : []),
         ]}
         consequence={`Its place in the stream is forgotten. A new consumer of the same name starts where its settings say.${consumer.dead_letter_subject ? ' Unfinished redriven messages become dead letters again.' : ''}`}
         onConfirm={async () => {
           await api.DELETE('/v1/accounts/{account}/streams/{stream}/consumers/{consumer}', {
-            params: { path: { account, stream: stream.name, consumer: consumer.name }, header: { 'If-Match': consumer.etag } },
+            params: {
+              path: { account, stream: stream.name, consumer: consumer.name },
+              header: { 'If-Match': consumer.etag },
+            },
           });
           noteDone(`Consumer ${consumer.name} deleted.`);
-          await navigate({ to: '/accounts/$account/streams/$stream', params: { account, stream: stream.name }, search: { tab: 'consumers' } });
+          await navigate({
+            to: '/accounts/$account/streams/$stream',
+            params: { account, stream: stream.name },
+            search: { tab: 'consumers' },
+          });
           await refresh('consumers', 'stream', 'streams', 'account');
         }}
       />

@@ -16,6 +16,9 @@ import { noteDone } from '../ui/done-notes';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { Note } from '../ui/states';
 
+/** The reasons for which the broker's own words add something. */
+const DETAILED = ['dead_letter_refused', 'keys_blocked', 'rate_limited'];
+
 /** The streams that take a consumer's dead letters; undefined until they are read, and without a subject. */
 function useDeadLetterStreams({ account_id: account, dead_letter_subject: subject }: Consumer) {
   return useQuery({
@@ -53,7 +56,8 @@ export function StallNote({ consumer }: { consumer: Consumer }) {
   const stall = stallOf(consumer, useWorkers(consumer));
   const until = stall?.reason === 'paused' && consumer.pause_until;
   // The broker's sentence adds facts only for a refusal and for reasons that the console does not know.
-  const detail = stall?.reason === 'dead_letter_refused' || stall?.advice === '' ? consumer.status?.stall_detail : null;
+  const detail =
+    stall && (DETAILED.includes(stall.reason) || stall.advice === '') ? consumer.status?.stall_detail : null;
   return (
     <>
       {missing ? <MissingTarget consumer={consumer} /> : null}
@@ -97,6 +101,7 @@ function NextMove({ consumer, stall, target }: { consumer: Consumer; stall: Stal
   switch (stall.reason) {
     case 'ack_window_full':
     case 'keys_blocked':
+    case 'rate_limited':
       return edit;
     case 'filter_matches_nothing':
       return (

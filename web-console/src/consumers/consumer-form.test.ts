@@ -66,8 +66,8 @@ it.each<[Partial<ConsumerForm>, Partial<ConsumerCreate>]>([
   ],
   [{ deadLetters: true, deadRegion: 'west' }, { dead_letter_subject: 'dead-west.A.w' }],
   [
-    { deadLetters: true, deadSubject: 'mine', keyToken: '2', hold: '3' },
-    { dead_letter_subject: 'mine', key_token: 2, hold: '3m' },
+    { deadLetters: true, deadSubject: 'mine', keyToken: '2', keyLimit: '3', rate: ' 600 / min ', hold: '3' },
+    { dead_letter_subject: 'mine', key_token: 2, key_limit: 3, rate: '600 / min', hold: '3m' },
   ],
   [
     { sample: '50', headersOnly: true, inactive: '5' },
@@ -114,6 +114,9 @@ it.each<[Partial<ConsumerForm>, string[]]>([
   [{ backoff: '1s 2s', maxDeliver: '2', keyToken: '255' }, []],
   [{ keyToken: '256' }, ['keyToken']],
   [{ keyToken: '0' }, ['keyToken']],
+  [{ keyToken: '2', keyLimit: '1,000' }, []],
+  [{ keyToken: '2', keyLimit: '1001' }, ['keyLimit']],
+  [{ keyLimit: '1001' }, []],
   [{ deadLetters: true, deadSubject: 'dead.*' }, ['deadSubject']],
   [{ deadLetters: true, memory: true }, ['deadSubject']],
   [{ priority: 'overflow' }, ['groups']],
@@ -147,6 +150,7 @@ it.each<[string, Partial<Consumer>, string]>([
   ['filter_matches_nothing', {}, 'filter matches nothing'],
   ['archive_unavailable', {}, 'in the archive'],
   ['keys_blocked', {}, 'of their key'],
+  ['rate_limited', {}, 'its delivery rate'],
   ['behind', { lag_seconds: 120 }, 'is 2 min old'],
 ])('explains the stall %s with %j', (reason, fields, words) => {
   expect(stall(reason, fields)?.title).toContain(words);

@@ -8,7 +8,19 @@ import { type Replicas, replicasOf } from '../lib/replicas';
 import { literalProblem, nameProblem, subjectProblem } from '../lib/subject';
 import { countText, readCount, readPercent, readSequence } from '../lib/typed/count';
 import { durationField, durationsWords, readDuration, readDurations } from '../lib/typed/duration';
-import { aboveZero, allRead, andThen, EMPTY, NOT_READ_YET, problemsOf, type Reading, required, value, valueOf, wrong } from '../lib/typed/reading';
+import {
+  aboveZero,
+  allRead,
+  andThen,
+  EMPTY,
+  NOT_READ_YET,
+  problemsOf,
+  type Reading,
+  required,
+  value,
+  valueOf,
+  wrong,
+} from '../lib/typed/reading';
 import { readSize } from '../lib/typed/size';
 import { readTime, timeWords } from '../lib/typed/time';
 import { fromTitled, TITLED_CONSUMER_FIELDS, type TitledForm, titledReadings, toTitled } from '../lib/titled-fields';
@@ -40,6 +52,9 @@ export interface ConsumerForm extends TitledForm {
   /** The region in the default names of dead letters; empty for the plain names. */
   deadRegion: string;
   keyToken: string;
+  keyLimit: string;
+  /** As typed; the service reads it. */
+  rate: string;
   sample: string;
   replay: 'instant' | 'original';
   headersOnly: boolean;
@@ -87,6 +102,8 @@ export const EMPTY_CONSUMER: ConsumerForm = {
   deadSubject: '',
   deadRegion: '',
   keyToken: '',
+  keyLimit: '',
+  rate: '',
   sample: '',
   replay: 'instant',
   headersOnly: false,
@@ -113,6 +130,8 @@ export const EMPTY_CONSUMER: ConsumerForm = {
 
 export type ConsumerErrors = Partial<Record<keyof ConsumerForm, string>>;
 
+export const hasKeys = (form: ConsumerForm) => form.ack === 'explicit' && form.keyToken.trim() !== '';
+
 /** The amounts of the form, read from their text. A field that the chosen kind of consumer does not show is empty. */
 export function consumerReadings(form: ConsumerForm) {
   const when = <T>(shown: boolean, reading: Reading<T>): Reading<T> => (shown ? reading : EMPTY);
@@ -120,7 +139,9 @@ export function consumerReadings(form: ConsumerForm) {
   const time = (text: string, unit: FormUnit) => aboveZero(readDuration(text, unit), 'A time');
   const acked = form.ack !== 'none';
   const pull = form.type === 'pull';
-  const ackWait = andThen(readDuration(form.ackWait, form.ackWaitUnit), (ms) => (ms > 0 ? value(ms) : wrong('The wait is more than zero.')));
+  const ackWait = andThen(readDuration(form.ackWait, form.ackWaitUnit), (ms) =>
+    ms > 0 ? value(ms) : wrong('The wait is more than zero.'),
+  );
   return {
     ...titledReadings(TITLED_CONSUMER_FIELDS, form),
     startSeq: when(form.deliver === 'by_start_sequence', readSequence(form.startSeq)),
@@ -131,14 +152,28 @@ export function consumerReadings(form: ConsumerForm) {
     nakDelay: when(form.ack === 'explicit' || form.ack === 'all', readDurations(form.nakDelay)),
     maxDeliver: when(acked, most(form.maxDeliver)),
     maxAckPending: when(acked, most(form.maxAckPending)),
-    keyToken: when(form.ack === 'explicit', andThen(readCount(form.keyToken), (token) => (token > 0 && token <= 255 ? value(token) : wrong('Tokens are counted from 1 to 255.')))),
+    keyToken: when(
+      form.ack === 'explicit',
+      andThen(readCount(form.keyToken), (token) =>
+        token > 0 && token <= 255 ? value(token) : wrong('Tokens are counted from 1 to 255.'),
+      ),
+    ),
+    keyLimit: when(
+      hasKeys(form),
+      andThen(readCount(form.keyLimit), (limit) =>
+        limit > 0 && limit <= 1000 ? value(limit) : wrong('The limit is from 1 to 1,000.'),
+      ),
+    ),
     sample: readPercent(form.sample),
     inactive: time(form.inactive, form.inactiveUnit),
     maxWaiting: when(pull, most(form.maxWaiting)),
     maxBatch: when(pull, most(form.maxBatch)),
     maxBytes: when(pull, aboveZero(readSize(form.maxBytes, 'B'), 'A size')),
     maxExpires: when(pull, time(form.maxExpires, form.maxExpiresUnit)),
-    priorityTimeout: when(pull && form.priority === 'pinned_client', time(form.priorityTimeout, form.priorityTimeoutUnit)),
+    priorityTimeout: when(
+      pull && form.priority === 'pinned_client',
+      time(form.priorityTimeout, form.priorityTimeoutUnit),
+    ),
     heartbeat: when(!pull, time(form.heartbeat, form.heartbeatUnit)),
     rateLimit: when(!pull, most(form.rateLimit)),
   };
@@ -159,20 +194,29 @@ export function consumerErrors(form: ConsumerForm): ConsumerErrors {
   note('name', nameProblem(form.name));
   note('metadata', pairsProblem(form.metadata));
   for (const subject of form.filters) note('filters', subjectProblem(subject));
-  if (form.deliver === 'last_per_subject' && form.filters.length === 0) note('filters', 'Last per subject needs a filter. Add > for all subjects.');
-  if (form.deliver === 'by_start_sequence' && read.startSeq.state === 'empty') note('startSeq', 'The sequence to start from is needed.');
-  if (form.deliver === 'by_start_time' && read.startTime.state === 'empty') note('startTime', 'The time to start from is needed.');
+  if (form.deliver === 'last_per_subject' && form.filters.length === 0)
+    note('filters', 'Last per subject needs a filter. Add > for all subjects.');
+  if (form.deliver === 'by_start_sequence' && read.startSeq.state === 'empty')
+    note('startSeq', 'The sequence to start from is needed.');
+  if (form.deliver === 'by_start_time' && read.startTime.state === 'empty')
+    note('startTime', 'The time to start from is needed.');
   const waits = valueOf(read.backoff)?.length ?? 0;
   const tries = valueOf(read.maxDeliver);
   if (tries && waits > tries) note('backoff', `${waits} waits are more than the ${tries} deliveries a message gets.`);
   if (keepsDeadLetters(form) && form.deadSubject) note('deadSubject', literalProblem(form.deadSubject));
-  if (form.memory && keepsDeadLetters(form)) note('deadSubject', 'Dead letters need the consumer’s state on disk, not in memory only.');
+  if (form.memory && keepsDeadLetters(form))
+    note('deadSubject', 'Dead letters need the consumer’s state on disk, not in memory only.');
   if (form.type === 'pull') {
     const bad = form.priority === 'none' ? undefined : form.groups.find((group) => !/^[\w/=-]{1,16}$/.test(group));
     if (bad) note('groups', `${bad} is not 1 to 16 letters, digits and - _ / =.`);
     if (form.priority !== 'none' && form.groups.length === 0) note('groups', 'A priority policy needs a group.');
   } else {
-    note('deliverSubject', form.deliverSubject === '' ? 'A push consumer needs the subject it delivers to.' : subjectProblem(form.deliverSubject));
+    note(
+      'deliverSubject',
+      form.deliverSubject === ''
+        ? 'A push consumer needs the subject it delivers to.'
+        : subjectProblem(form.deliverSubject),
+    );
     if (form.flowControl && read.heartbeat.state === 'empty') note('heartbeat', 'Flow control needs a heartbeat.');
   }
   return errors;
@@ -180,7 +224,8 @@ export function consumerErrors(form: ConsumerForm): ConsumerErrors {
 
 export function toConsumer(form: ConsumerForm): ConsumerCreate {
   const read = consumerReadings(form);
-  const given = <T>(reading: Reading<T>, fields: (found: T) => Partial<ConsumerCreate>) => (reading.state === 'value' ? fields(reading.value) : {});
+  const given = <T>(reading: Reading<T>, fields: (found: T) => Partial<ConsumerCreate>) =>
+    reading.state === 'value' ? fields(reading.value) : {};
   const metadata = pairsFrom(form.metadata);
   const pull = {
     ...given(read.maxWaiting, (most) => ({ max_waiting: most })),
@@ -206,13 +251,21 @@ export function toConsumer(form: ConsumerForm): ConsumerCreate {
     ...given(read.startTime, (time) => ({ opt_start_time: time })),
     ack_policy: form.ack,
     ...given(read.ackWait, (ms) => ({ ack_wait: toDuration(ms) })),
-    ...(form.ack === 'none' ? {} : { max_deliver: valueOf(read.maxDeliver) ?? -1, max_ack_pending: valueOf(read.maxAckPending) ?? -1 }),
+    ...(form.ack === 'none'
+      ? {}
+      : { max_deliver: valueOf(read.maxDeliver) ?? -1, max_ack_pending: valueOf(read.maxAckPending) ?? -1 }),
     ...(keepsDeadLetters(form) ? { dead_letter_subject: deadLetterSubject(form) } : {}),
     ...given(read.keyToken, (token) => ({ key_token: token })),
+    ...given(read.keyLimit, (limit) => ({ key_limit: limit })),
+    ...(form.rate.trim() ? { rate: form.rate.trim() } : {}),
     ...given(read.backoff, (steps) => ({ backoff: steps.map(toDuration) })),
     ...given(read.hold, (ms) => ({ hold: toDuration(ms) })),
     ...given(read.nakDelay, (steps) => ({ nak_delay: steps.map(toDuration) })),
-    ...(form.filters.length === 1 ? { filter_subject: form.filters[0] as string } : form.filters.length ? { filter_subjects: form.filters } : {}),
+    ...(form.filters.length === 1
+      ? { filter_subject: form.filters[0] as string }
+      : form.filters.length
+        ? { filter_subjects: form.filters }
+        : {}),
     replay_policy: form.replay,
     ...given(read.sample, (share) => ({ sample_freq: `${share}%` })),
     ...(form.headersOnly ? { headers_only: true } : {}),
@@ -236,9 +289,15 @@ export function fromConsumer(consumer: Consumer): ConsumerForm {
     stream: consumer.stream_name,
     name: consumer.name,
     description: consumer.description ?? '',
-    metadata: pairsText(Object.fromEntries(Object.entries(consumer.metadata ?? {}).filter(([key]) => !key.startsWith('_nats.')))),
+    metadata: pairsText(
+      Object.fromEntries(Object.entries(consumer.metadata ?? {}).filter(([key]) => !key.startsWith('_nats.'))),
+    ),
     type: consumer.type,
-    filters: consumer.filter_subjects?.length ? [...consumer.filter_subjects] : consumer.filter_subject ? [consumer.filter_subject] : [],
+    filters: consumer.filter_subjects?.length
+      ? [...consumer.filter_subjects]
+      : consumer.filter_subject
+        ? [consumer.filter_subject]
+        : [],
     deliver: consumer.deliver_policy,
     startSeq: consumer.opt_start_seq && consumer.opt_start_seq !== '0' ? consumer.opt_start_seq : '',
     startTime: consumer.opt_start_time ?? '',
@@ -255,6 +314,8 @@ export function fromConsumer(consumer: Consumer): ConsumerForm {
     deadSubject: consumer.dead_letter_subject ?? '',
     deadRegion: '',
     keyToken: countText(consumer.key_token),
+    keyLimit: countText(consumer.key_limit),
+    rate: consumer.rate ?? '',
     sample: (consumer.sample_freq ?? '').replace('%', ''),
     replay: consumer.replay_policy,
     headersOnly: consumer.headers_only ?? false,
@@ -295,24 +356,38 @@ export function consumerSentence(form: ConsumerForm): string {
   if (!allRead(read)) return NOT_READ_YET;
   const seq = valueOf(read.startSeq);
   const time = valueOf(read.startTime);
-  const at = seq ? `Starts at sequence ${count(seq)}` : time ? `Starts at ${timeWords(time, 'utc')}` : START[form.deliver];
+  const at = seq
+    ? `Starts at sequence ${count(seq)}`
+    : time
+      ? `Starts at ${timeWords(time, 'utc')}`
+      : START[form.deliver];
   const what = form.filters.length ? `, only ${form.filters.join(', ')}` : '';
   const to = form.type === 'push' ? ` and is sent to ${form.deliverSubject || 'a subject'}` : '';
-  if (form.ack === 'none') return `${at}${what}${to}. A message counts as done once it is delivered; a client that fails loses it.`;
+  const paced = form.rate.trim() ? ` Deliveries are limited to ${form.rate.trim()}.` : '';
+  if (form.ack === 'none')
+    return `${at}${what}${to}. A message counts as done once it is delivered; a client that fails loses it.${paced}`;
   const steps = valueOf(read.backoff);
   const wait = steps ? durationsWords(steps) : durationWords(valueOf(read.ackWait) ?? 0);
   const mostTries = valueOf(read.maxDeliver);
   const mostOut = valueOf(read.maxAckPending);
   const tries = mostTries ? `, ${plural(mostTries, 'time')} at most` : '';
-  const dead = keepsDeadLetters(form) ? (mostTries ? ' Then, or when it is terminated, it is kept as a dead letter.' : ' One that is terminated is kept as a dead letter.') : '';
+  const dead = keepsDeadLetters(form)
+    ? mostTries
+      ? ' Then, or when it is terminated, it is kept as a dead letter.'
+      : ' One that is terminated is kept as a dead letter.'
+    : '';
   const token = valueOf(read.keyToken);
-  const keyed = token ? ` Messages with the same token ${token} in their subject are handled one at a time, in order.` : '';
+  const limit = valueOf(read.keyLimit);
+  const handled = limit ? `at most ${count(limit)} at a time, in any order` : 'one at a time, in order';
+  const keyed = token ? ` Messages with the same token ${token} in their subject are handled ${handled}.` : '';
   const out = mostOut ? ` At most ${plural(mostOut, 'message is', 'messages are')} unacknowledged at once.` : '';
   const hold = valueOf(read.hold);
-  const again = hold ? `A message comes again when its worker disconnects or has held it for ${durationWords(hold)}` : `A message that is not acknowledged within ${wait} comes again`;
+  const again = hold
+    ? `A message comes again when its worker disconnects or has held it for ${durationWords(hold)}`
+    : `A message that is not acknowledged within ${wait} comes again`;
   const delays = valueOf(read.nakDelay);
   const delayed = delays ? ` After a nak it waits ${durationsWords(delays)}.` : '';
-  return `${at}${what}${to}. ${again}${tries}.${dead}${delayed}${out}${keyed}`;
+  return `${at}${what}${to}. ${again}${tries}.${dead}${delayed}${out}${keyed}${paced}`;
 }
 
 export type ConsumerFormApi = UseFormReturnType<ConsumerForm & Record<string, unknown>>;

@@ -140,7 +140,12 @@ function describe(reason: string, state: Stall['state'], consumer: Consumer, wor
     case 'keys_blocked':
       return {
         title: 'Too many messages wait behind an earlier one of their key.',
-        advice: 'Look at the oldest pending messages. With dead letters, one that keeps failing frees its key.',
+        advice: 'Look at the busiest keys. With dead letters, a message that keeps failing frees its key.',
+      };
+    case 'rate_limited':
+      return {
+        title: 'Messages arrive faster than its delivery rate allows.',
+        advice: 'More workers do not help. Raise the rate, or let the backlog drain.',
       };
     case 'behind':
       return {

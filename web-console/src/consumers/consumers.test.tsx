@@ -4,6 +4,7 @@ import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
 import { editRemoves } from '../../testing/stated';
+import { consumerStatus } from '../../testing/troubled';
 
 const CONSUMERS = `/accounts/${IDS.account}/streams/ORDERS/consumers`;
 
@@ -46,6 +47,22 @@ it('shows the account’s limit of pending acks when it is below the declared on
   expect(await screen.findByText(/limit 700/)).toBeTruthy();
 });
 
+it('shows the busiest keys as plain text', async () => {
+  const state = freightState();
+  const keys = [
+    { key: '<b>acme</b>', waiting: 12_000, running: 3, retrying: 7 },
+    { key: '', waiting: 2, running: 1, retrying: 0 },
+  ];
+  consumerOf(state, 'fulfilment').status = consumerStatus({ keys });
+  renderApp(`${CONSUMERS}/fulfilment`, state);
+  const table = await screen.findByRole('table', { name: 'Busiest keys of fulfilment' });
+  const cells = within(table).getAllByRole('cell');
+  expect(cells.map((cell) => cell.textContent)).toEqual([
+    ...['<b>acme</b>', '12,000', '3', '7'],
+    ...['subjects without this token', '2', '1', '0'],
+  ]);
+});
+
 it('does not say "never" of a consumer that delivered before it moved', async () => {
   const state = freightState();
   Object.assign(consumerOf(state, 'fulfilment'), {
@@ -74,7 +91,11 @@ it('saves only the fields that were changed, and locks what the broker fixes', a
   expect(screen.getByText('1 field changed')).toBeTruthy();
   await user.click(screen.getByRole('button', { name: 'Save changes' }));
   await expect.poll(() => router.state.location.pathname).toBe(`${CONSUMERS}/billing-worker`);
-  expect(consumerOf(state, 'billing-worker')).toMatchObject({ max_ack_pending: 2500, ack_wait: '5m0s', max_deliver: 5 });
+  expect(consumerOf(state, 'billing-worker')).toMatchObject({
+    max_ack_pending: 2500,
+    ack_wait: '5m0s',
+    max_deliver: 5,
+  });
 });
 
 it('asks before a new filter lets an interest stream drop messages', async () => {
@@ -111,7 +132,9 @@ it('deletes with the broker’s own counts before the name is typed', async () =
   await user.click(await screen.findByRole('button', { name: /More actions/ }));
   await user.click(await screen.findByRole('menuitem', { name: 'Delete consumer' }));
   const dialog = await screen.findByRole('dialog');
-  await expect.poll(() => api.calls.some((call) => call.startsWith('DELETE') && call.includes('dry_run=true'))).toBe(true);
+  await expect
+    .poll(() => api.calls.some((call) => call.startsWith('DELETE') && call.includes('dry_run=true')))
+    .toBe(true);
   expect(state.streams.get('ORDERS')?.consumers.has('fraud-score')).toBe(true);
   await user.type(within(dialog).getByLabelText(/to go on/), 'fraud-score');
   await user.click(within(dialog).getByRole('button', { name: 'Delete consumer' }));

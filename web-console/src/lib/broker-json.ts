@@ -33,7 +33,12 @@ export function archiveMetadata(config: StreamCreate): Record<string, string> {
 
 export function streamToBroker(config: StreamCreate): object {
   // Only the API knows these fields, and the broker refuses fields that it does not know.
-  return toBroker({ ...config, deletion_protection: undefined, archive_after: undefined, local_bytes: undefined }) as object;
+  return toBroker({
+    ...config,
+    deletion_protection: undefined,
+    archive_after: undefined,
+    local_bytes: undefined,
+  }) as object;
 }
 
 /** The API has fields for what the broker reads from a consumer's metadata. */
@@ -42,6 +47,8 @@ export function consumerMetadata(config: ConsumerCreate): Record<string, string>
     ...config.metadata,
     ...(config.dead_letter_subject ? { 'penstock.dead_letter_subject': config.dead_letter_subject } : {}),
     ...(config.key_token ? { 'penstock.key_token': String(config.key_token) } : {}),
+    ...(config.key_limit ? { 'penstock.key_limit': String(config.key_limit) } : {}),
+    ...(config.rate ? { 'penstock.rate': config.rate } : {}),
     ...(config.hold ? { 'penstock.hold': config.hold } : {}),
     ...(config.nak_delay?.length ? { 'penstock.nak_delay': config.nak_delay.join(' ') } : {}),
   };
@@ -49,7 +56,16 @@ export function consumerMetadata(config: ConsumerCreate): Record<string, string>
 }
 
 export function consumerToBroker(config: ConsumerCreate): object {
-  const made = toBroker({ ...config, metadata: consumerMetadata(config), dead_letter_subject: undefined, key_token: undefined, hold: undefined, nak_delay: undefined }) as Record<string, unknown>;
+  const made = toBroker({
+    ...config,
+    metadata: consumerMetadata(config),
+    dead_letter_subject: undefined,
+    key_token: undefined,
+    key_limit: undefined,
+    rate: undefined,
+    hold: undefined,
+    nak_delay: undefined,
+  }) as Record<string, unknown>;
   return config.inactive_threshold ? made : { ...made, durable_name: config.name };
 }
 

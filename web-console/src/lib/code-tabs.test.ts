@@ -134,7 +134,14 @@ describe('nats consumer add', () => {
   });
 
   it('gives the broker no durable name for a consumer that ends when it is idle, and its own fields as metadata', () => {
-    const own = { dead_letter_subject: 'dead', key_token: 2, hold: '1m', nak_delay: ['1s', '2s'] };
+    const own = {
+      dead_letter_subject: 'dead',
+      key_token: 2,
+      key_limit: 3,
+      rate: '50/s',
+      hold: '1m',
+      nak_delay: ['1s', '2s'],
+    };
     expect(request(consumerAddCommand('A', { name: 'w', backoff: ['1s'], inactive_threshold: '2s', ...own }))).toEqual({
       stream_name: 'A',
       action: 'create',
@@ -145,6 +152,8 @@ describe('nats consumer add', () => {
         metadata: {
           'penstock.dead_letter_subject': 'dead',
           'penstock.key_token': '2',
+          'penstock.key_limit': '3',
+          'penstock.rate': '50/s',
           'penstock.hold': '1m',
           'penstock.nak_delay': '1s 2s',
         },

@@ -52,8 +52,12 @@ ConsumerCreate:
     metadata: {type: object, additionalProperties: {type: string}}
     dead_letter_subject: {type: string, maxLength: 255, description: Messages that exhaust `max_deliver` or are terminated are
         stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`.}
-    key_token: {type: integer, format: int64, minimum: 1, description: At most one message for each value of this subject token
-        (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.}
+    key_token: {type: integer, format: int64, minimum: 1, description: 'The values of this subject token (1 is the first) are keys, which
+        take turns. Without `key_limit`, each key has one message in flight, in order. Kept as the metadata `penstock.key_token`.'}
+    key_limit: {type: integer, format: int64, minimum: 1, description: 'Each key has at most this many messages with workers, up to 1000,
+        in any order. Needs `key_token`. Kept as the metadata `penstock.key_limit`.'}
+    rate: {type: string, examples: [50/s], description: 'The most deliveries in a time, including retries, such as `50/s`, `600/m` or
+        `1000 per hour`. Kept as the metadata `penstock.rate`.'}
     hold: {type: string, format: duration-go, examples: [15m], description: 'A message stays with its worker while the worker is connected,
         for at most this time. When the worker disconnects, the message is delivered again at once. Kept as the metadata `penstock.hold`.'}
     nak_delay: {type: array, items: {type: string, format: duration-go, examples: [10s]}, description: 'Delays after a nak that names
@@ -146,8 +150,8 @@ ConsumerStatus:
   type: object
   required: [stall_reason, stall_detail, acks, naks, terms, redeliveries, counted_since, ack_latency, dead_letters, redrive]
   properties:
-    stall_reason: {type: [string, 'null'], description: 'Null, or `ack_window_full`, `keys_blocked`, `paused`, `nobody_pulling`,
-        `filter_matches_nothing`, `archive_unavailable` or `dead_letter_refused`. New ones may be added.'}
+    stall_reason: {type: [string, 'null'], description: 'Null, or `ack_window_full`, `keys_blocked`, `rate_limited`, `paused`,
+        `nobody_pulling`, `filter_matches_nothing`, `archive_unavailable` or `dead_letter_refused`. New ones may be added.'}
     stall_detail: {type: [string, 'null']}
     acks: {type: string, format: uint64, pattern: '^[0-9]{1,20}$'}
     naks: {type: string, format: uint64, pattern: '^[0-9]{1,20}$'}
@@ -158,6 +162,17 @@ ConsumerStatus:
     ack_latency: {$ref: '#/components/schemas/AckLatency'}
     dead_letters: {oneOf: [{$ref: '#/components/schemas/DeadLetterCounts'}, {type: 'null'}]}
     redrive: {oneOf: [{$ref: '#/components/schemas/Redrive'}, {type: 'null'}], description: The running or last one.}
+    keys: {type: array, items: {$ref: '#/components/schemas/ConsumerKey'}, description: 'With `key_token`, the five keys with most
+        waiting messages.'}
+
+ConsumerKey:
+  type: object
+  required: [key, waiting, running, retrying]
+  properties:
+    key: {type: string, description: Empty for subjects that have too few tokens.}
+    waiting: {type: integer, format: int64, description: Messages that the consumer has passed over and not yet delivered.}
+    running: {type: integer, format: int64, description: Messages that are with workers.}
+    retrying: {type: integer, format: int64, description: Messages that wait to be delivered again.}
 
 PendingMessage:
   type: object

@@ -44,6 +44,10 @@ public final class ConsumerHealth {
             case "archive_unavailable" -> new Health(State.FAULT, reason, "The archive cannot be read");
             case "filter_matches_nothing" -> new Health(State.WATCH, reason, "Its filter matches nothing");
             case "keys_blocked" -> new Health(blocked, reason, "Messages wait behind their keys");
+            case "rate_limited" ->
+                behind
+                        ? new Health(State.WATCH, reason, "Its rate holds messages back")
+                        : moving(consumer, false, acking);
             case "nobody_pulling" ->
                 !behind && expiresSoon(info)
                         ? Health.STEADY

@@ -19,8 +19,10 @@ public final class ConsumerMetadata {
     public static final String HOLD = "hold";
     public static final String NAK_DELAY = "nak_delay";
     private static final String KEY_TOKEN = "key_token";
+    private static final String KEY_LIMIT = "key_limit";
+    private static final String RATE = "rate";
     static final String PREFIX = "penstock.";
-    static final List<String> FIELDS = List.of(DEAD_LETTER_SUBJECT, KEY_TOKEN, HOLD, NAK_DELAY);
+    static final List<String> FIELDS = List.of(DEAD_LETTER_SUBJECT, KEY_TOKEN, KEY_LIMIT, HOLD, NAK_DELAY, RATE);
 
     private ConsumerMetadata() {}
 
@@ -39,16 +41,20 @@ public final class ConsumerMetadata {
         if (subject != null && !subject.asText().isEmpty()) {
             out.set(DEAD_LETTER_SUBJECT, subject);
         }
-        String token = metadata.path(PREFIX + KEY_TOKEN).asText().strip();
-        // An earlier release stored any text under this key.
-        if (token.matches("[1-9][0-9]{0,8}")) {
-            metadata.remove(PREFIX + KEY_TOKEN);
-            out.put(KEY_TOKEN, Integer.parseInt(token));
+        for (String field : List.of(KEY_TOKEN, KEY_LIMIT)) {
+            String number = metadata.path(PREFIX + field).asText().strip();
+            // An earlier release stored any text under these keys.
+            if (number.matches("[1-9][0-9]{0,8}") && (field.equals(KEY_TOKEN) || out.has(KEY_TOKEN))) {
+                metadata.remove(PREFIX + field);
+                out.put(field, Integer.parseInt(number));
+            }
         }
         take(metadata, HOLD, WorkerSettings::hold).ifPresent(hold -> out.put(HOLD, hold.toNanos()));
         take(metadata, NAK_DELAY, WorkerSettings::nakDelays)
                 .ifPresent(delays ->
                         delays.forEach(delay -> out.withArrayProperty(NAK_DELAY).add(delay.toNanos())));
+        JsonNode rate = metadata.get(PREFIX + RATE);
+        take(metadata, RATE, WorkerSettings::rateGap).ifPresent(_ -> out.set(RATE, rate));
         return metadata.isEmpty() ? out.without("metadata") : out;
     }
 
@@ -65,7 +71,7 @@ public final class ConsumerMetadata {
         }
     }
 
-    /** The reverse of {@link #asFields}. An empty subject, an empty list and a hold of zero set nothing. */
+    /** The reverse of {@link #asFields}. An empty text, an empty list and a hold of zero set nothing. */
     public static ObjectNode asMetadata(JsonNode config) {
         ObjectNode out = config.deepCopy();
         for (String field : FIELDS) {
@@ -82,6 +88,7 @@ public final class ConsumerMetadata {
         return switch (field) {
             case HOLD -> value.asLong() == 0 ? "" : checked(field, Stream.of(value), WorkerSettings::hold);
             case NAK_DELAY -> value.isEmpty() ? "" : checked(field, value.valueStream(), WorkerSettings::nakDelays);
+            case RATE -> value.asText("").isEmpty() ? "" : checked(field, Stream.of(value), WorkerSettings::rateGap);
             default -> value.asText("");
         };
     }

@@ -56,8 +56,18 @@ public final class StatusViews {
             shown.put(field, Durations.format(latency.path(field).asLong()));
         }
         out.set("ack_latency", shown);
+        out.putArray("keys")
+                .addAll(status.path("keys").valueStream().map(StatusViews::key).toList());
         out.set("dead_letters", ifPresent(status.path("dead_letters"), StatusViews::deadLetters));
         return out.set("redrive", ifPresent(status.path("redrive"), StatusViews::redrive));
+    }
+
+    private static ObjectNode key(JsonNode key) {
+        ObjectNode out =
+                JsonNodeFactory.instance.objectNode().put("key", key.path("key").asText());
+        List.of("waiting", "running", "retrying")
+                .forEach(field -> out.put(field, key.path(field).asLong()));
+        return out;
     }
 
     private static ObjectNode deadLetters(JsonNode letters) {

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Adds the field to the broker's refusal of a configuration. The NATS protocol has only a code and a description. */
 public final class RefusedSettings {
     private static final Pattern METADATA_SETTING = Pattern.compile("(?:stream|consumer) metadata penstock\\."
-            + "(archive_after|local_bytes|dead_letter_subject|key_token|hold|nak_delay)\\b");
+            + "(archive_after|local_bytes|dead_letter_subject|key_token|key_limit|hold|nak_delay|rate)\\b");
 
     /** Most mistakes in a stream share one code, so the start of nats-server's description tells them apart. */
     private static final Map<String, String> BY_DESCRIPTION = Map.ofEntries(

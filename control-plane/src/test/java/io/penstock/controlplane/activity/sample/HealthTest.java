@@ -30,6 +30,7 @@ class HealthTest {
             {'num_pending':9}                                    | {'stall_reason':'paused'}                 | 900 | held   | paused
             {}                                                   | {'stall_reason':'something_new'}          | 0   | watch  | something_new
             {}                                                   | {'stall_reason':'archive_unavailable'}    | 0   | fault  | archive_unavailable
+            {}                                                   | {'stall_reason':'rate_limited'}           | 900 | watch  | rate_limited
             {}                                                   | {'stall_reason':'keys_blocked'}           | 299 | watch  | keys_blocked
             {}                                                   | {'stall_reason':'keys_blocked'}           | 300 | fault  | keys_blocked
             {'num_redelivered':1,'num_ack_pending':99}           | {}                                        | 300 | watch  | behind

@@ -41,7 +41,15 @@ class ConfigFieldsTest {
     void theApiHasEveryFieldOfTheBroker() {
         assertThat(ofApi("StreamCreate", "deletion_protection", "archive_after", "local_bytes", "managed_fields"))
                 .hasSameElementsAs(ofBroker(StreamConfig.class));
-        assertThat(ofApi("ConsumerCreate", "dead_letter_subject", "key_token", "hold", "nak_delay", "managed_fields"))
+        assertThat(ofApi(
+                        "ConsumerCreate",
+                        "dead_letter_subject",
+                        "key_token",
+                        "key_limit",
+                        "rate",
+                        "hold",
+                        "nak_delay",
+                        "managed_fields"))
                 .hasSameElementsAs(ofBroker(ConsumerConfig.class, "durable_name", "direct", "sourcing"));
     }
 

@@ -69,10 +69,10 @@ class ViewsTest {
     @Test
     void aConsumersStatusShowsItsDeadLettersRedriveAndPendingMessages() {
         assertShows(StatusViews.consumer(json("""
-                acks:1,naks:2,terms:3,redeliveries:4,stall_reason:'paused',stall_detail:'',
+                acks:1,naks:2,terms:3,redeliveries:4,stall_reason:'paused',stall_detail:'',keys:[{key:'',waiting:1,running:2,retrying:3}],
                 ack_latency:{count:5,p50:1000000,p99:2000000,max:3000000},dead_letters:{stored:6,removed:7,waiting:8,error:'full'},
                 redrive:{state:'running',total:9,done:10,skipped:11,rate:12,subject:'s',started_at:%s}""".formatted(TIME))), """
-                acks:'1',naks:'2',terms:'3',redeliveries:'4',stall_reason:'paused',stall_detail:null,
+                acks:'1',naks:'2',terms:'3',redeliveries:'4',stall_reason:'paused',stall_detail:null,keys:[{key:'',waiting:1,running:2,retrying:3}],
                 ack_latency:{count:'5',p50:'1ms',p99:'2ms',max:'3ms'},dead_letters:{stored:'6',removed:'7',waiting:8,error:'full'},
                 redrive:{state:'running',total:'9',done:'10',skipped:'11',rate:12,subject:'s',error:null,started_at:%s}""");
         assertShows(
@@ -100,6 +100,15 @@ class ViewsTest {
         assertThat(ConsumerMetadata.asFields(stored)).hasToString(fields.toString());
         assertThat(ConsumerMetadata.asFields(unreadable)).isEqualTo(unreadable);
         assertThat(ConsumerMetadata.asMetadata(json("hold:0,nak_delay:[]"))).isEmpty();
+        JsonNode fair = json("key_token:2,key_limit:3,rate:'600 / min'");
+        assertThat(ConsumerMetadata.asMetadata(fair))
+                .isEqualTo(json(
+                        "metadata:{'penstock.key_token':'2','penstock.key_limit':'3','penstock.rate':'600 / min'}"));
+        assertThat(ConsumerMetadata.asFields(ConsumerMetadata.asMetadata(fair))).hasToString(fair.toString());
+        JsonNode older = json("metadata:{'penstock.key_limit':'3','penstock.rate':'gold'}");
+        assertThat(ConsumerMetadata.asFields(older)).isEqualTo(older);
+        assertThat(refusal(() -> ConsumerMetadata.asMetadata(json("rate:'50'"))))
+                .isEqualTo("rate");
         assertThat(refusal(() -> ConsumerMetadata.asMetadata(json("hold:-1")))).isEqualTo("hold");
         assertThat(refusal(() -> ConsumerMetadata.asMetadata(json("nak_delay:[-1]"))))
                 .isEqualTo("nak_delay");

@@ -43,7 +43,7 @@ public final class ConsumerLeader {
     private static final long LONGEST_PAUSE_WAIT_NANOS = 60_000_000_000L;
 
     /** Heap of an active consumer without pending messages and requests. */
-    static final int FIXED_BYTES = 1_700;
+    static final int FIXED_BYTES = 1_850;
 
     /** What dead letters and redrives add to that. */
     private static final int DEAD_LETTER_BYTES = 1_200;

@@ -5,6 +5,7 @@ import io.penstock.jetstream.consumer.ack.AckProcessor;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.consumer.delivery.Delivery;
+import io.penstock.jetstream.consumer.delivery.Room;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
@@ -15,6 +16,7 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.ConsumerStatus;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.text.WorkerSettings;
 import io.penstock.storage.StreamState;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +69,7 @@ record Diagnosis(
                 counted.latency(),
                 letters,
                 hasLetters ? consumer.deadLetters().redriveStatus() : null,
+                progress.features().keyToken() > 0 ? acks.order().busiest() : null,
                 page,
                 entry == null || limit == 0 ? null : Long.toString(last));
     }
@@ -84,13 +87,19 @@ record Diagnosis(
         if (context.pauseRemaining(config) > 0) {
             return new Stall("paused", "paused until " + GoTime.format(config.pauseUntil()));
         }
-        if (delivery.windowFull() && live.pending().queued() == 0) {
+        if (delivery.room().windowFull() && live.pending().queued() == 0) {
             int window = context.ackWindow(config);
             return new Stall(
                     "ack_window_full",
                     count(live.ackPending(), "message") + " not acknowledged, and "
                             + (window < config.maxAckPending() ? "the account's " : "") + "max_ack_pending is "
                             + window);
+        }
+        if (deliverable > 0 && delivery.waitsForRate()) {
+            return new Stall(
+                    "rate_limited",
+                    count(deliverable, "message") + " to deliver, and " + WorkerSettings.RATE_KEY + " is "
+                            + config.metadata().get(WorkerSettings.RATE_KEY).strip());
         }
         if (deliverable > 0 && unattended()) {
             String who = config.deliverSubject().isEmpty()
@@ -101,17 +110,19 @@ record Diagnosis(
         if ((undelivered != 0 || deliverable > 0) && delivery.waitsForArchive()) {
             return new Stall("archive_unavailable", "the next message is in the archive, which can not be read");
         }
-        ApiError noMemory = undelivered > 0 ? delivery.pendingRefusal() : null;
+        ApiError noMemory = undelivered > 0 ? delivery.room().pendingRefusal() : null;
         if (noMemory != null) {
             return new Stall(
                     "ack_window_full",
                     count(live.ackPending(), "message") + " not acknowledged, and " + noMemory.description());
         }
-        if (undelivered > live.pending().waiting() && delivery.tooManyWaiting()) {
+        Room.Bound bound =
+                undelivered > live.pending().waiting() ? delivery.room().waitingBound(1) : Room.Bound.NONE;
+        if (bound != Room.Bound.NONE) {
             return new Stall(
                     "keys_blocked",
                     count(live.pending().waiting(), "message")
-                            + " wait for earlier ones of their keys, and no more can be passed over");
+                            + " wait for earlier ones of their keys, and no more can be passed over" + cause(bound));
         }
         if (undelivered == 0 && matchesNothing()) {
             List<String> all = live.filter().patterns();
@@ -121,6 +132,14 @@ record Diagnosis(
                     "filter_matches_nothing", "no subject of stream " + context.streamName() + " matches " + filter);
         }
         return new Stall("", "");
+    }
+
+    private static String cause(Room.Bound bound) {
+        return switch (bound) {
+            case NONE, COUNT -> "";
+            case ACCOUNT_MEMORY -> ", because the account is near its share of the server's memory";
+            case STREAM_STATE -> ", because the stream's consumers and message ids take much memory";
+        };
     }
 
     private static String count(long number, String noun) {
@@ -180,7 +199,7 @@ record Diagnosis(
         if (entry.waiting()) {
             return acks.order().isBlocked(entry.streamSequence()) ? "awaiting_key" : "awaiting_delivery";
         }
-        if (entry.queued() && acks.order() != null && !acks.order().mayRedeliver(entry.streamSequence())) {
+        if (entry.queued() && acks.order() != null && acks.order().isBlocked(entry.streamSequence())) {
             return "awaiting_key";
         }
         return entry.queued() || acks.isDelayed(entry) ? "awaiting_redelivery" : "in_flight";

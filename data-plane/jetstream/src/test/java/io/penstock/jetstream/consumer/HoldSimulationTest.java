@@ -23,7 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Workers with the real {@link HoldTable} take jobs that outlast ack_wait, hang and die, while nodes crash and leaders
- * change. A job must not be repeated while its worker holds it, and every job must be done in the end. No node is cut off,
+ * change. A job must not be repeated while its worker holds it, and every job must be done in the end. No key may
+ * exceed its limit, or leave its order if it has none. No node is cut off,
  * because a leader that hears no progress for ack_wait must redeliver.
  */
 @Tag("generated")
@@ -37,7 +38,7 @@ class HoldSimulationTest {
         Seeds.play("holds", 16, seed -> new Run(seed).play());
     }
 
-    private record Job(HoldTable worker, String ackSubject, long doneAt) {}
+    private record Job(HoldTable worker, String subject, String ackSubject, long doneAt) {}
 
     private static final class Run {
         private final TestingSimCluster nodes;
@@ -47,7 +48,11 @@ class HoldSimulationTest {
         private final Map<String, Job> running = new TreeMap<>();
         private final Set<String> done = new HashSet<>();
 
+        /** 0 for strict order. */
+        private final int limit;
+
         Run(int seed) {
+            limit = seed % 3;
             nodes = new TestingSimCluster(seed);
             faults = new TestingFaults(nodes);
             random = nodes.cluster.random();
@@ -60,7 +65,8 @@ class HoldSimulationTest {
                     "S",
                     "c",
                     Stored.json("'ack_policy':'explicit','ack_wait':" + 2 * SECOND
-                            + ",'metadata':{'penstock.hold':'20s','penstock.key_token':'2'}"));
+                            + ",'metadata':{'penstock.hold':'20s','penstock.key_token':'2'"
+                            + (limit == 0 ? "}" : ",'penstock.key_limit':'" + limit + "'}")));
             for (int job = 0; job < JOBS; job++) {
                 nodes.publish("s." + job % 4, "job" + job, "id" + job);
             }
@@ -113,6 +119,13 @@ class HoldSimulationTest {
 
         private void begin(Message message) {
             assertThat(running).as("held jobs when %s came", message.reply()).doesNotContainKey(message.payload());
+            assertThat(running.values().stream().filter(job -> job.subject.equals(message.subject())))
+                    .as("other jobs of its key when %s came", message.reply())
+                    .hasSizeLessThan(Math.max(1, limit));
+            int earlier = Integer.parseInt(message.payload().substring("job".length())) - 4;
+            if (limit == 0 && earlier >= 0) {
+                assertThat(done).contains("job" + earlier);
+            }
             HoldTable worker = workers.get(random.nextInt(workers.size()));
             byte[] headers = message.headers().getBytes(UTF_8);
             long now = nodes.cluster.now();
@@ -120,7 +133,11 @@ class HoldSimulationTest {
             boolean hangs = random.nextInt(8) == 0;
             running.put(
                     message.payload(),
-                    new Job(worker, message.reply(), hangs ? Long.MAX_VALUE : now + random.nextLong(15 * SECOND)));
+                    new Job(
+                            worker,
+                            message.subject(),
+                            message.reply(),
+                            hangs ? Long.MAX_VALUE : now + random.nextLong(15 * SECOND)));
         }
 
         private void sendDue(HoldTable worker) {

@@ -9,14 +9,16 @@ import io.penstock.jetstream.TestingSimNode;
 import io.penstock.jetstream.TestingSimNode.Inbox;
 import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.TestingWorker;
-import io.penstock.jetstream.consumer.ack.KeyOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyedDeliveryTest {
     private static final String KEYED = "\"metadata\":{\"penstock.key_token\":\" 2 \"}";
@@ -97,18 +99,62 @@ class KeyedDeliveryTest {
         assertThat(seen).containsExactly("a1 1", "404 No Messages 1");
     }
 
-    @Test
-    void passesOverABlockedKeyUpToItsBound() {
-        worker.put(KEYED + ",\"max_ack_pending\":5");
-        publish(Collections.nCopies(KeyOrder.MOST_WAITING, "a").toArray(String[]::new));
-        publish("b", "a", "c");
-        Inbox inbox = node.inbox();
-        node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox.subject, "9");
-        node.loop.runAll();
-        assertThat(payloads(inbox.messages)).containsExactly("a", "b");
-        assertThat(worker.status().get("stall_reason").asText()).isEqualTo("keys_blocked");
-        worker.answer("+ACK", inbox.messages.getFirst());
-        assertThat(payloads(inbox.messages)).containsExactly("a", "b", "a", "c");
+    /** What the workers know of one key. */
+    private static final class Key {
+        private final TreeSet<Integer> unfinished = new TreeSet<>();
+        private int running;
+
+        /** Deliveries to other keys since this one could have had one. */
+        private int overtaken;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    void keepsLimitAndOrderAndStarvesNoKeyWhateverWorkersDo(int seed) {
+        Random random = new Random(seed);
+        int limit = seed % 3;
+        worker.put(KEYED.replace("}", limit == 0 ? "}" : ",\"penstock.key_limit\":\"" + limit + "\"}")
+                + ",\"ack_wait\":" + 3_600 * SECOND);
+        List<Key> keys = Stream.generate(Key::new).limit(6).toList();
+        List<Message> running = new ArrayList<>();
+        int published = 0;
+        for (int step = 0; step < 600; step++) {
+            int choice = random.nextInt(100);
+            if (choice < 10) {
+                int key = random.nextInt(keys.size());
+                for (int left = key < 2 ? 100 : 1; left > 0; left--) {
+                    keys.get(key).unfinished.add(++published);
+                    publish(key + "" + published);
+                }
+            } else if (choice < 11) {
+                node.crash();
+                keys.forEach(key -> key.overtaken = 0);
+            } else if (running.size() <= seed / 3 * 2) {
+                List<Message> jobs = worker.fetch(1);
+                keys.forEach(
+                        key -> key.overtaken += !key.unfinished.isEmpty() && key.running < Math.max(1, limit) ? 1 : 0);
+                jobs.forEach(job -> begin(keys.get(job.payload().charAt(0) - '0'), job, limit));
+                running.addAll(jobs);
+                // A key waits for one round to be found and one in its lane, and each gets every second delivery.
+                assertThat(keys).allSatisfy(key -> assertThat(key.overtaken).isLessThanOrEqualTo(4 * keys.size()));
+            } else {
+                Message job = running.remove(random.nextInt(running.size()));
+                Key key = keys.get(job.payload().charAt(0) - '0');
+                key.running--;
+                worker.answer(random.nextInt(4) > 0 && key.unfinished.remove(number(job)) ? "+ACK" : "-NAK", job);
+            }
+        }
+    }
+
+    private static void begin(Key key, Message job, int limit) {
+        key.overtaken = 0;
+        assertThat(++key.running).isLessThanOrEqualTo(Math.max(1, limit));
+        assertThat(limit == 0 ? List.of(key.unfinished.first()) : key.unfinished)
+                .contains(number(job));
+    }
+
+    private static int number(Message job) {
+        return Integer.parseInt(job.payload().substring(1));
     }
 
     @Test

@@ -152,6 +152,19 @@ class ReplacedConsumersTest {
     }
 
     @Test
+    void aFinishedMessageBehindManyWaitingOnesIsNotRepeated() {
+        int count = Replacement.MOST_UNFINISHED + 2;
+        create("limits", "'metadata':{'penstock.key_token':'2'}");
+        publish(IntStream.range(0, count).mapToObj(i -> "a" + i).toArray(String[]::new));
+        publish("b");
+        assertThat(worker.answerAll("+ACK")).containsExactly("a0", "b");
+
+        replace(CHANGED);
+
+        assertThat(worker.info().path("num_pending").asInt()).isEqualTo(count - 1);
+    }
+
+    @Test
     void aWaitingWorkerIsToldToPullAgain() {
         create("limits", "");
         TestingSimNode.Inbox pull = node.inbox();

@@ -44,7 +44,9 @@ class TakeoverSimulationTest {
         Run(int seed) {
             random = new Random(seed);
             copied = seed % 4 < 2;
-            settings = "'ack_wait':" + 3600 * SECOND + (seed % 2 == 0 ? "" : ",'metadata':{'penstock.key_token':'2'}");
+            String limit = seed % 3 == 0 ? ",'penstock.key_limit':'2'" : "";
+            settings = "'ack_wait':" + 3600 * SECOND
+                    + (seed % 2 == 0 ? "" : ",'metadata':{'penstock.key_token':'2'" + limit + "}");
         }
 
         void play() {

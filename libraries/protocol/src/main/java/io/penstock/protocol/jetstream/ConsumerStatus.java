@@ -10,6 +10,7 @@ import java.util.List;
  *
  * @param stallReason why the consumer does not advance; empty when it does, or has nothing to do
  * @param countedSince since when the present leader counts acks, naks, terms, redeliveries and latencies
+ * @param keys the five with most waiting messages; null without a key token
  * @param next continues the list of pending messages; null on its last page
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -26,6 +27,7 @@ public record ConsumerStatus(
         @JsonProperty("ack_latency") Latency ackLatency,
         @JsonProperty("dead_letters") DeadLetters deadLetters,
         @JsonProperty("redrive") RedriveStatus redrive,
+        @JsonProperty("keys") List<Key> keys,
         @JsonProperty("pending") List<Pending> pending,
         @JsonProperty("next") String next) {
 
@@ -67,6 +69,13 @@ public record ConsumerStatus(
             @JsonProperty("rate") long rate,
             @JsonProperty("started_at") Instant startedAt,
             @JsonProperty("error") String error) {}
+
+    /** The messages of one key that are undelivered, with workers, and to be delivered again. */
+    public record Key(
+            @JsonProperty("key") String key,
+            @JsonProperty("waiting") int waiting,
+            @JsonProperty("running") int running,
+            @JsonProperty("retrying") int retrying) {}
 
     /** @param deliveredAt null before the first delivery */
     @JsonInclude(JsonInclude.Include.NON_NULL)

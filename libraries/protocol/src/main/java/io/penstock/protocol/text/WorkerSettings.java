@@ -4,12 +4,14 @@ import io.penstock.protocol.Durations;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the metadata values for held messages, nak delays and managed fields, as people type them. */
+/** Reads the metadata values for held messages, nak delays, rates and managed fields, as people type them. */
 public final class WorkerSettings {
     public static final String HOLD_KEY = "penstock.hold";
     public static final String NAK_DELAY_KEY = "penstock.nak_delay";
+    public static final String RATE_KEY = "penstock.rate";
     public static final String MANAGED_FIELDS_KEY = "penstock.managed_fields";
 
     private static final Duration MIN_HOLD = Duration.ofSeconds(1);
@@ -25,7 +27,58 @@ public final class WorkerSettings {
     private static final Pattern UNIT_WORD =
             Pattern.compile("(?<!\\p{L})(?:(d)ay|(h)our|(m)in(?:ute)?|(s)ec(?:ond)?)s?");
 
+    /** A count, what is counted, and the period, which may have a number of its own. */
+    private static final Pattern RATE = Pattern.compile("(?<count>[0-9.,][0-9.,_' ]*?) ?(?<thousand>k)? ?"
+            + "(?:(?:messages?|msgs?|requests?|reqs?|jobs?|calls?|deliveries) ?)?"
+            + "(?:/|per |an? |every |r?p(?=[smh]$)) ?(?<periods>[0-9]{1,6})? ?"
+            + "(?<unit>s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|d|days?)\\.?");
+
+    private static final Pattern GROUPED = Pattern.compile("[1-9][0-9]{0,2}([,_' ][0-9]{3})+(\\.[0-9]+)?");
+    private static final Pattern DECIMAL = Pattern.compile("[0-9]+|[0-9]*[.,][0-9]+");
+
+    /** A thousand in some countries, and one in others. */
+    private static final Pattern AMBIGUOUS = Pattern.compile("[1-9][0-9]{0,2}\\.[0-9]{3}");
+
+    private static final Duration SHORTEST_GAP = Duration.ofNanos(1_000);
+    private static final Duration LONGEST_GAP = Duration.ofHours(1);
+
     private WorkerSettings() {}
+
+    /**
+     * Returns the time between two deliveries at a rate such as {@code 50/s}.
+     *
+     * @throws IllegalArgumentException naming the key, when the value cannot be read
+     */
+    public static Duration rateGap(String text) {
+        String plain = text.length() > MAX_VALUE_CHARS
+                ? ""
+                : text.replaceAll("[\\s\\h]+", " ").strip();
+        Matcher rate = RATE.matcher(plain.toLowerCase(Locale.ROOT));
+        String digits = rate.matches() ? rate.group("count").strip() : "";
+        if (AMBIGUOUS.matcher(digits).matches()) {
+            throw refusal(
+                    RATE_KEY + " must be written without a point between thousands, such as 1000/h or 1.5/s", text);
+        }
+        boolean grouped = GROUPED.matcher(digits).matches();
+        if (!grouped && !DECIMAL.matcher(digits).matches()) {
+            throw refusal(
+                    RATE_KEY + " must be a number for each second, minute, hour or day, such as 50/s or 600/m", text);
+        }
+        double count = Double.parseDouble(grouped ? digits.replaceAll("[,_' ]", "") : digits.replace(',', '.'))
+                * (rate.group("thousand") == null ? 1 : 1_000);
+        double seconds = (rate.group("periods") == null ? 1.0 : Integer.parseInt(rate.group("periods")))
+                * switch (rate.group("unit").charAt(0)) {
+                    case 's' -> 1;
+                    case 'm' -> 60;
+                    case 'h' -> 3_600;
+                    default -> 86_400;
+                };
+        Duration gap = Duration.ofNanos((long) Math.ceil(seconds * 1e9 / count));
+        if (gap.compareTo(SHORTEST_GAP) < 0 || gap.compareTo(LONGEST_GAP) > 0) {
+            throw refusal(RATE_KEY + " must be from 1/h to 1,000,000/s", text);
+        }
+        return gap;
+    }
 
     /** @throws IllegalArgumentException naming the key, when the value cannot be read */
     public static Duration hold(String text) {

@@ -226,6 +226,9 @@ public final class ConsumerCreation {
         boolean unchanged = isUnchanged(existing, config);
         if (!unchanged) {
             rules.checkMetadata(config, stored);
+            if (hasOlderNodes(stream)) {
+                ConsumerFeatures.checkForOlderNodes(config, stored == null ? Map.of() : stored.metadata());
+            }
         }
         if (unchanged || !ConsumerFeatures.of(config).hasDeadLetters() || inheritsDeadLetters(stored, asked, config)) {
             admit(call, stream, id, config, action);
@@ -233,6 +236,12 @@ public final class ConsumerCreation {
             DeadLetterRights.checkSubject(call.origin(), account.name(), config);
             admitUnlessLoop(call, stream, id, config, action);
         }
+    }
+
+    /** Whether a node of 0.6.0 may come to lead the consumer, here or after a failover. */
+    private static boolean hasOlderNodes(StreamLeader stream) {
+        return !stream.group().supports(ClusterFeature.SAFE_DEFAULTS)
+                || (stream.account().spansRegions() && stream.account().node().hasOlderRegion());
     }
 
     private static boolean isUnchanged(ConsumerState existing, ConsumerConfig next) {

@@ -120,13 +120,17 @@ public final class AckProcessor {
 
     /** The order of the waiting messages; null when the consumer has no key token and none waits. */
     public KeyOrder order() {
-        int token = progress.features().keyToken();
-        boolean needed = token > 0 || pending().waiting() > 0;
-        if (order != null && (!needed || order.keyToken() != token)) {
+        boolean needed = progress.features().keyToken() > 0 || pending().waiting() > 0;
+        if (order != null && (!needed || !order.isCurrent())) {
             dropOrder();
         }
         if (order == null && needed) {
-            order = new KeyOrder(context, progress, entry -> entry.queued() || isDelayed(entry), redeliveries::unpark);
+            order = new KeyOrder(
+                    context,
+                    progress,
+                    e -> e.queued()
+                            || isDelayed(e)
+                            || update.isPutOff(e, context.loop().steady()));
         }
         return order;
     }
@@ -202,24 +206,8 @@ public final class AckProcessor {
             }
         }
         if (answered.streamSequence() >= RedrivenMessage.FIRST_KEY) {
-            ackAll(lastDeliveredBefore(before));
+            ackAll(cumulative.lastDeliveredBefore(before));
         }
-    }
-
-    /** The highest pending stream sequence that was first delivered before a consumer sequence, or 0. */
-    private long lastDeliveredBefore(long consumerSequence) {
-        long low = 0;
-        long high = progress.live().deliveredStream();
-        while (low < high) {
-            long middle = low + (high - low + 1) / 2;
-            PendingSet.Entry entry = pending().from(middle);
-            if (entry != null && entry.streamSequence() <= high && entry.consumerSequence() < consumerSequence) {
-                low = entry.streamSequence();
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
     }
 
     private boolean isCumulative(long sequence) {
@@ -428,8 +416,8 @@ public final class AckProcessor {
     }
 
     /**
-     * The next message to hand out again: pending, stored, not delivered too often, and the next of its key. Null when there
-     * is none or the allowance is used up.
+     * The next message to hand out again: pending, stored and not delivered too often. Null when there is none or the
+     * allowance is used up. A message with a key waits for {@link #nextInTurn} instead.
      */
     public PendingSet.Entry nextRedelivery(Allowance allowance) {
         KeyOrder keys = order();
@@ -447,7 +435,7 @@ public final class AckProcessor {
             }
             boolean exhausted = lastDeliveries.isExhausted(entry);
             if (!exhausted && progress.exists(entry.streamSequence())) {
-                if (keys != null && !keys.mayRedeliver(entry.streamSequence())) {
+                if (keys != null && keys.due(entry.streamSequence())) {
                     redeliveries.park(entry);
                 } else if (lastDeliveries.postpone(entry)) {
                     redeliveries.removeFirst();
@@ -467,9 +455,11 @@ public final class AckProcessor {
         }
     }
 
-    /** Leaves the entry that {@link #nextRedelivery} answered to another consumer of the work queue. */
+    /** Leaves the entry whose turn has come in the stream, such as for another consumer of the work queue. */
     public void handOver(PendingSet.Entry entry) {
-        redeliveries.remove(pending(), entry);
+        if (!entry.waiting()) {
+            redeliveries.remove(pending(), entry);
+        }
         progress.exhaust(entry.streamSequence());
         finished(entry.streamSequence());
     }
@@ -480,23 +470,31 @@ public final class AckProcessor {
         finished(entry.streamSequence());
     }
 
-    /** The waiting message to hand out next; null when none may go or the allowance is used up. */
-    public PendingSet.Entry nextWaiting(KeyOrder keys, Allowance allowance) {
-        for (long sequence = keys.nextReady(); sequence != 0 && allowance.remains(); sequence = keys.nextReady()) {
+    /** The waiting message or retry whose turn it is; null when none may go or the allowance is used up. */
+    public PendingSet.Entry nextInTurn(KeyOrder keys, boolean onlyRetries, Allowance allowance) {
+        for (long sequence = keys.nextReady(onlyRetries);
+                sequence != 0 && allowance.remains();
+                sequence = keys.nextReady(onlyRetries)) {
             PendingSet.Entry entry = pending().get(sequence);
             if (entry == null) {
                 keys.finished(sequence);
-            } else if (progress.exists(sequence)) {
-                return entry;
-            } else {
+            } else if (!progress.exists(sequence)) {
                 drop(entry, DELETED);
+            } else if (!entry.waiting() && lastDeliveries.isExhausted(entry)) {
+                giveUp(entry);
+            } else if (!entry.waiting() && lastDeliveries.postpone(entry)) {
+                redeliveries.forget(sequence);
+                keys.postponed(sequence);
+                wake.run();
+            } else {
+                return entry;
             }
             allowance.spend(1);
         }
         return null;
     }
 
-    /** The entry that {@link #nextRedelivery} or {@link #nextWaiting} answered went out. */
+    /** The entry that {@link #nextRedelivery} or {@link #nextInTurn} answered went out. */
     public void delivered(PendingSet.Entry entry, long now) {
         if (order != null) {
             order.delivered(entry.streamSequence());

@@ -2,6 +2,7 @@ package io.penstock.jetstream.consumer.ack;
 
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.PendingSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -86,5 +87,21 @@ final class CumulativeAcks {
             run.dropped = true;
             run = null;
         }
+    }
+
+    /** The highest pending stream sequence that was first delivered before a consumer sequence, or 0. */
+    long lastDeliveredBefore(long consumerSequence) {
+        long low = 0;
+        long high = progress.live().deliveredStream();
+        while (low < high) {
+            long middle = low + (high - low + 1) / 2;
+            PendingSet.Entry entry = progress.live().pending().from(middle);
+            if (entry != null && entry.streamSequence() <= high && entry.consumerSequence() < consumerSequence) {
+                low = entry.streamSequence();
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
     }
 }

@@ -12,6 +12,9 @@ import java.util.function.ObjLongConsumer;
  * slice in each turn. The consumer delivers nothing meanwhile. Owned by the loop.
  */
 final class DeadlineUpdate {
+    /** How far an earlier leader's deadlines may be off. */
+    private static final long CLOCK_SLACK_NANOS = 1_000_000_000L;
+
     private final ProgressWriter progress;
     /** The configuration that the deadlines from {@link #cursor} on follow. */
     private ConsumerConfig before;
@@ -41,6 +44,14 @@ final class DeadlineUpdate {
     long waitOf(PendingSet.Entry entry) {
         boolean updated = cursor == 0 || entry.streamSequence() < cursor;
         return ConsumerRules.ackWait(updated ? after : before, entry.deliveries());
+    }
+
+    /**
+     * Whether a message is due later than any delivery in flight can be, so that it waits for the delay of a nak. A new leader
+     * has no other sign of that, and counts the rest as in flight for at most one ack wait.
+     */
+    boolean isPutOff(PendingSet.Entry entry, long now) {
+        return entry.awaitsAck() && entry.deadline() - now - CLOCK_SLACK_NANOS > waitOf(entry);
     }
 
     /** The time that a message has left, if this pass changes the hold. */

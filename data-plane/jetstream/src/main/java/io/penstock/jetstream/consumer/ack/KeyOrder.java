@@ -7,52 +7,65 @@ import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.jetstream.state.index.LongTable;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ConsumerStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
-import java.util.function.LongConsumer;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Decides when the waiting messages of one consumer may go. With a key token, each key has one message in flight and the others
- * follow in order. Without one, only redriven messages are waiting, and they may go at once. The keys are not part of the
- * replicated state: a new leader reads them from the subjects of the pending messages. Owned by the loop.
+ * Decides when the waiting messages and the retries of one consumer may go. With a key token, the keys take turns, and each has
+ * one message in flight, or as many as the key limit allows. Without one, only redriven messages and earlier jobs are waiting,
+ * and they may go at once. The keys are not part of the replicated state: a new leader reads them from the subjects of the
+ * pending messages. Owned by the loop.
  */
 public final class KeyOrder {
-    /** A consumer passes over at most so many messages whose keys are taken. Then it waits. */
-    public static final int MOST_WAITING = 16_384;
-
-    private static final int MESSAGE_BYTES = 72;
-    private static final int KEY_BYTES = 270;
-
     /** What looking up a subject counts for in an {@link Allowance}. */
-    private static final int LOOKUP_UNITS = 2;
+    public static final int LOOKUP_UNITS = 2;
 
-    /** The pending messages of one key. */
-    private static final class Lane {
-        private final String key;
-        private final TreeSet<Long> waiting = new TreeSet<>();
-        /** Messages that wait for a redelivery. There are several only if they went out before the key token was set. */
-        private final TreeSet<Long> returned = new TreeSet<>();
+    private static final int MOST_SERVED = 1_024;
+    private static final int SERVED_BYTES = 96;
 
-        private int inFlight;
+    /** A lane with so many waiting messages is always considered for {@link #busiest}. */
+    private static final int CROWDED = 16;
 
-        Lane(String key) {
-            this.key = key;
-        }
-    }
+    /** So many other lanes are considered too. */
+    private static final int MOST_SAMPLED = 4_096;
+
+    private static final int KEYS_SHOWN = 5;
+    private static final Comparator<Lane> BUSIEST_FIRST = Comparator.<Lane>comparingInt(lane -> -lane.waiting.size())
+            .thenComparingInt(lane -> -lane.returned.size())
+            .thenComparing(lane -> lane.key);
 
     private final ConsumerContext context;
     private final ProgressWriter progress;
     private final ConsumerFeatures features;
+    private final KeyRules rules;
     private final Predicate<PendingSet.Entry> isReturned;
-    private final LongConsumer unblocked;
+    private final Turns turns;
     private final Map<String, Lane> lanes = new HashMap<>();
-    private final Long2ObjectHashMap<Lane> laneOf = new Long2ObjectHashMap<>();
+    private final Long2ObjectHashMap<Lane> lanesById = new Long2ObjectHashMap<>();
+    private final Set<Lane> crowded = new LinkedHashSet<>();
 
-    /** The first waiting message of each key that has none in flight. */
-    private final TreeSet<Long> ready = new TreeSet<>();
+    /** Rows of a sequence and the id of its lane. */
+    private final LongTable laneIds = LongTable.ofWidth(2);
+
+    /**
+     * The last keys that finished all their pending messages while the stream had more. Without them, a lone worker would
+     * find the key of an import free every time, and never look behind it.
+     */
+    private final LinkedHashSet<String> served = new LinkedHashSet<>();
+
+    /** The waiting messages of a consumer without a key token. */
+    private final Sequences unkeyed = new Sequences();
 
     /** The pending messages below this sequence are known here. */
     private long knownBelow = 1;
@@ -60,22 +73,26 @@ public final class KeyOrder {
     /** The same for the keys of redriven messages. */
     private long redrivenKnownBelow = RedrivenMessage.FIRST_KEY;
 
+    private long lastLaneId;
     private long keyBytes;
 
-    /**
-     * @param isReturned whether a message was naked or has timed out
-     * @param unblocked hears of such a message when it is the next of its key
-     */
-    KeyOrder(
-            ConsumerContext context,
-            ProgressWriter progress,
-            Predicate<PendingSet.Entry> isReturned,
-            LongConsumer unblocked) {
+    /** @param isReturned whether a message was naked or has timed out */
+    KeyOrder(ConsumerContext context, ProgressWriter progress, Predicate<PendingSet.Entry> isReturned) {
         this.isReturned = isReturned;
-        this.unblocked = unblocked;
         this.context = context;
         this.progress = progress;
         this.features = progress.features();
+        this.rules = KeyRules.of(context, progress.live());
+        this.turns = new Turns(rules);
+    }
+
+    /** Whether the consumer still has the settings that this order was built for. */
+    boolean isCurrent() {
+        return rules.fit(context, progress.live());
+    }
+
+    public boolean hasKeys() {
+        return rules.token() > 0;
     }
 
     /** Reads the keys of pending messages that are not known yet; answers whether the allowance sufficed. */
@@ -124,9 +141,27 @@ public final class KeyOrder {
         return subject == null ? "" : subject;
     }
 
-    /** Whether a new message on this subject has to wait. */
-    public boolean isTaken(String subject) {
-        return features.keyToken() > 0 && lanes.containsKey(features.keyOf(subject));
+    /** Whether the key of a new message has had its turn, so that other keys may come first. */
+    public boolean hadTurn(String subject) {
+        String key = features.keyOf(subject);
+        return lanes.containsKey(key) || served.contains(key);
+    }
+
+    /** Whether a new message on this subject may not go now. */
+    public boolean mustWait(String subject) {
+        Lane lane = lanes.get(features.keyOf(subject));
+        return lane != null && (lane.waiting.size() > 0 || lane.due.size() > 0 || !lane.mayStart(rules));
+    }
+
+    /** The stream has no new message, so every key has had the chance of a turn. */
+    public void endRound() {
+        while (!served.isEmpty()) {
+            forgetServed();
+        }
+    }
+
+    private void forgetServed() {
+        keyBytes -= SERVED_BYTES + served.removeFirst().length();
     }
 
     /** A new message was delivered or passed over. */
@@ -143,98 +178,154 @@ public final class KeyOrder {
     }
 
     private void add(long sequence, String subject, boolean waiting) {
-        if (features.keyToken() == 0) {
+        if (!hasKeys()) {
             if (waiting) {
-                ready.add(sequence);
+                unkeyed.add(sequence);
             }
             return;
         }
-        Lane lane = lanes.computeIfAbsent(features.keyOf(subject), key -> {
-            keyBytes += KEY_BYTES + key.length();
-            return new Lane(key);
-        });
-        laneOf.put(sequence, lane);
-        withdraw(lane);
+        String key = features.keyOf(subject);
+        Lane lane = lanes.get(key);
+        if (lane == null) {
+            lane = new Lane(++lastLaneId, key);
+            lanes.put(key, lane);
+            lanesById.put(lane.id, lane);
+        }
+        laneIds.set(laneIds.add(sequence), 1, lane.id);
         if (waiting) {
             lane.waiting.add(sequence);
         } else {
-            lane.inFlight++;
+            lane.running++;
         }
-        offer(lane);
+        if (lane.waiting.size() == CROWDED) {
+            crowded.add(lane);
+        }
+        changed(lane);
     }
 
-    /** The waiting message that is to go next; 0 when none may. */
-    public long nextReady() {
-        return ready.isEmpty() ? 0 : ready.first();
+    private Lane laneOf(long sequence) {
+        int at = laneIds.find(sequence);
+        return at == LongTable.NONE ? null : lanesById.get(laneIds.get(at, 1));
+    }
+
+    /** The waiting message or retry that is to go next; 0 when none may. */
+    long nextReady(boolean onlyRetries) {
+        if (hasKeys()) {
+            return turns.next(onlyRetries);
+        }
+        return onlyRetries ? 0 : unkeyed.first();
     }
 
     /** A delivered message was naked or has timed out. */
     void returned(long sequence) {
-        Lane lane = laneOf.get(sequence);
-        if (lane != null && lane.returned.add(sequence)) {
-            lane.inFlight--;
-            offer(lane);
+        Lane lane = laneOf(sequence);
+        if (lane == null) {
+            return;
+        }
+        if (!lane.returned.contains(sequence)) {
+            lane.returned.add(sequence);
+            lane.running--;
+            changed(lane);
+        } else if (!progress.live().pending().get(sequence).queued()) {
+            postponed(sequence);
         }
     }
 
-    /** Whether a returned message is the next of its key, and no worker has another one. */
-    public boolean mayRedeliver(long sequence) {
-        Lane lane = laneOf.get(sequence);
-        return lane == null || (lane.inFlight == 0 && lane.returned.lower(sequence) == null);
+    /** Lets a returned message wait for its key's turn; answers false if it has no key. */
+    boolean due(long sequence) {
+        returned(sequence);
+        Lane lane = laneOf(sequence);
+        if (lane != null) {
+            lane.due.add(sequence);
+            changed(lane);
+        }
+        return lane != null;
     }
 
-    /** A waiting or returned message went out. */
+    /** A message that was due has to wait for something else. */
+    void postponed(long sequence) {
+        Lane lane = laneOf(sequence);
+        lane.due.remove(sequence);
+        changed(lane);
+    }
+
+    /** A waiting or returned message went out, and its key goes to the back. */
     void delivered(long sequence) {
-        ready.remove(sequence);
-        Lane lane = laneOf.get(sequence);
+        unkeyed.remove(sequence);
+        Lane lane = laneOf(sequence);
         if (lane != null) {
-            lane.waiting.remove(sequence);
-            lane.returned.remove(sequence);
-            lane.inFlight++;
+            lane.remove(sequence);
+            lane.running++;
+            turns.leave(lane);
+            changed(lane);
         }
     }
 
     /** A message was acknowledged, given up or removed. */
     void finished(long sequence) {
-        ready.remove(sequence);
-        Lane lane = laneOf.remove(sequence);
+        unkeyed.remove(sequence);
+        Lane lane = laneOf(sequence);
         if (lane == null) {
             return;
         }
-        if (!lane.waiting.remove(sequence) && !lane.returned.remove(sequence)) {
-            lane.inFlight--;
-        }
-        if (lane.inFlight == 0 && lane.waiting.isEmpty() && lane.returned.isEmpty()) {
+        laneIds.removeKey(sequence);
+        lane.remove(sequence);
+        changed(lane);
+        if (lane.isEmpty()) {
             lanes.remove(lane.key);
-            keyBytes -= KEY_BYTES + lane.key.length();
-        }
-        offer(lane);
-    }
-
-    private void offer(Lane lane) {
-        if (lane.inFlight == 0 && !lane.returned.isEmpty()) {
-            unblocked.accept(lane.returned.first());
-        } else if (lane.inFlight == 0 && !lane.waiting.isEmpty()) {
-            ready.add(lane.waiting.first());
+            lanesById.remove(lane.id);
+            keyBytes -= lane.counted;
+            keyBytes += served.add(lane.key) ? SERVED_BYTES + lane.key.length() : 0;
+            if (served.size() > MOST_SERVED) {
+                forgetServed();
+            }
         }
     }
 
-    private void withdraw(Lane lane) {
-        if (!lane.waiting.isEmpty()) {
-            ready.remove(lane.waiting.first());
+    private void changed(Lane lane) {
+        turns.update(lane);
+        if (lane.waiting.size() == CROWDED - 1) {
+            crowded.remove(lane);
         }
+        long bytes = lane.memoryBytes();
+        keyBytes += bytes - lane.counted;
+        lane.counted = bytes;
     }
 
-    /** Whether a message waits for an earlier one of its key. */
+    /** Whether a waiting or queued message waits for other messages of its key. */
     public boolean isBlocked(long sequence) {
-        return laneOf.containsKey(sequence) && !ready.contains(sequence);
+        Lane lane = laneOf(sequence);
+        if (lane == null) {
+            return false;
+        }
+        if (lane.waiting.contains(sequence)) {
+            return lane.waiting.first() != sequence || !lane.mayStart(rules);
+        }
+        return lane.running >= rules.mostRunning() || (rules.isStrict() && lane.returned.first() != sequence);
     }
 
-    public int keyToken() {
-        return features.keyToken();
+    /** The keys with most waiting messages, then those with most retries. */
+    public List<ConsumerStatus.Key> busiest() {
+        List<Lane> top = new ArrayList<>();
+        Stream<Lane> others = lanes.values().stream().limit(MOST_SAMPLED).filter(lane -> !crowded.contains(lane));
+        Stream.concat(crowded.stream(), others)
+                .filter(lane -> lane.waiting.size() > 0 || lane.returned.size() > 0)
+                .forEach(lane -> {
+                    if (top.size() == KEYS_SHOWN && BUSIEST_FIRST.compare(lane, top.getLast()) < 0) {
+                        top.removeLast();
+                    }
+                    if (top.size() < KEYS_SHOWN) {
+                        top.add(lane);
+                        top.sort(BUSIEST_FIRST);
+                    }
+                });
+        return top.stream()
+                .map(lane -> new ConsumerStatus.Key(
+                        Subjects.toUtf8(lane.key), lane.waiting.size(), lane.running, lane.returned.size()))
+                .toList();
     }
 
     long memoryBytes() {
-        return keyBytes + (long) MESSAGE_BYTES * (laneOf.size() + ready.size());
+        return keyBytes + laneIds.memoryBytes() + unkeyed.memoryBytes();
     }
 }

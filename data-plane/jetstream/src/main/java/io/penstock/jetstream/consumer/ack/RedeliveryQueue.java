@@ -43,7 +43,7 @@ final class RedeliveryQueue {
     }
 
     /** Puts a message back into the queue if it is parked. */
-    void unpark(long sequence) {
+    private void unpark(long sequence) {
         if (forget(sequence)) {
             append(sequence);
         }
@@ -85,10 +85,12 @@ final class RedeliveryQueue {
         return null;
     }
 
-    /** Takes out the entry that {@link #peek} answered. */
+    /** Takes out a parked entry, or the one that {@link #peek} answered. */
     void remove(PendingSet pending, PendingSet.Entry entry) {
         pending.queue(entry.streamSequence(), false);
-        removeFirst();
+        if (!forget(entry.streamSequence())) {
+            removeFirst();
+        }
     }
 
     /** Takes out the entry that {@link #peek} answered, which still counts as queued. */

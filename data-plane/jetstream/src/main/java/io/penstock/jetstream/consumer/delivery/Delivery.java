@@ -4,7 +4,6 @@ import io.penstock.broker.internal.Authority;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.broker.internal.PullBody;
 import io.penstock.broker.internal.Resent;
-import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.EgressPace;
 import io.penstock.jetstream.consumer.ack.AckProcessor;
 import io.penstock.jetstream.consumer.ack.AckSubject;
@@ -14,7 +13,6 @@ import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
@@ -22,22 +20,12 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.ReplayPolicy;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.storage.MessageView;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Hands the messages of one consumer to its pull requests or its push subject. Owned by the loop. */
 public final class Delivery {
-    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
-
-    /** So many messages may be pending though the account is out of memory: it must be able to drain its streams. */
-    private static final int PENDING_WITHOUT_MEMORY = 16;
-
-    /** Nothing new is delivered while so many dead letters wait, whatever max_ack_pending allows. */
-    private static final int MOST_WAITING_DEAD_LETTERS = 1_000;
-
-    private static final long MEMORY_RETRY_NANOS = 1_000_000_000L;
     private static final long HANDOVER_RETRY_NANOS = 100_000_000L;
 
     private final ConsumerContext context;
@@ -52,6 +40,10 @@ public final class Delivery {
     private final ReplayPace pace = new ReplayPace();
     private final EgressPace egress;
     private final MovedJobs moved;
+    private final Alarm alarm;
+    private final Room room;
+    private final KeySearch search;
+    private final DeliveryRate rate;
 
     /** Null unless the consumer has earlier jobs. */
     private LookBack lookBack;
@@ -60,12 +52,6 @@ public final class Delivery {
     private PullQueue pulls;
 
     private PushDelivery push;
-
-    /** Wakes the consumer when a rate, the replay or the memory lets it go on. */
-    private GroupLoop.Timer timer;
-
-    private long timerAt;
-    private boolean warnedOfMemory;
 
     public Delivery(ConsumerContext context, ProgressWriter progress, AckProcessor acks, Runnable wake) {
         this.context = context;
@@ -79,6 +65,10 @@ public final class Delivery {
         this.egress = new EgressPace(context.account());
         this.outlet = new Outlet(context.account(), progress, wake);
         this.moved = new MovedJobs(context, progress, acks);
+        this.alarm = new Alarm(context.loop(), wake);
+        this.room = new Room(context, progress, alarm);
+        this.search = new KeySearch(context.store(), progress, acks, cursor, undelivered, moved, room);
+        this.rate = new DeliveryRate(context, progress);
         this.lookBack =
                 live().earlierJobs() == null ? null : new LookBack(context.store(), progress, acks, undelivered);
     }
@@ -113,10 +103,7 @@ public final class Delivery {
             push.stop();
             push = null;
         }
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
+        alarm.cancel();
     }
 
     public void expirePulls() {
@@ -184,7 +171,7 @@ public final class Delivery {
     public void pump(Allowance allowance) {
         moved.check(allowance);
         boolean more = lookBack != null;
-        while (more && hasRoomForEarlierJobs()) {
+        while (more && room.mayWait(LookBack.BATCH)) {
             more = lookBack.take(allowance);
         }
         if (live().earlierJobs() == null) {
@@ -194,16 +181,17 @@ public final class Delivery {
         while (more && allowance.remains() && !cursor.reading() && !outlet.isFull() && hasReceiver()) {
             more = deliverNext(allowance);
         }
-    }
-
-    private boolean hasRoomForEarlierJobs() {
-        return live().pending().waiting() <= KeyOrder.MOST_WAITING - LookBack.BATCH && !tooManyWaiting();
+        // The search for other keys goes on while the workers are busy.
+        KeyOrder order = progress.features().keyToken() > 0 && lookBack == null ? acks.order() : null;
+        if (order != null && context.pauseRemaining(config()) == 0 && order.catchUp(allowance)) {
+            search.advance(order, Integer.MAX_VALUE, allowance);
+        }
     }
 
     private boolean hasReceiver() {
         long held = egress.isWaiting() ? egress.remaining(context.loop().steady()) : 0;
         if (held > 0) {
-            wakeIn(held);
+            alarm.wakeIn(held);
             return false;
         }
         if (push == null) {
@@ -211,42 +199,69 @@ public final class Delivery {
         }
         long wait = push.open() ? push.nextWait(context.loop().steady()) : -1;
         if (wait > 0) {
-            wakeIn(wait);
+            alarm.wakeIn(wait);
         }
         return wait == 0;
     }
 
     private boolean deliverNext(Allowance allowance) {
-        boolean paused = context.pauseRemaining(config()) > 0;
-        PendingSet.Entry again = paused ? null : acks.nextRedelivery(allowance);
-        if (again != null && moved.isAnothers(again.streamSequence())) {
-            acks.handOver(again);
-            allowance.spend(1);
-            return true;
+        if (context.pauseRemaining(config()) > 0) {
+            return atEnd();
         }
-        if (again == null && !paused && (!allowance.remains() || stalled())) {
-            return false;
+        PendingSet.Entry again = acks.nextRedelivery(allowance);
+        if (again != null) {
+            return deliverPending(again, allowance);
         }
         KeyOrder order = acks.order();
-        if (again == null && !paused && order != null) {
-            again = order.catchUp(allowance) ? acks.nextWaiting(order, allowance) : null;
-            if (again == null && !allowance.remains()) {
-                return false;
-            }
+        if (!allowance.remains() || (order != null && !order.catchUp(allowance))) {
+            return false;
         }
-        if (again == null && !paused && lookBack != null) {
+        boolean stalled = room.stalled();
+        if (order != null && (stalled || lookBack != null || !search.takesTurn(order, allowance))) {
+            again = acks.nextInTurn(order, stalled, allowance);
+        }
+        if (again != null) {
+            return deliverPending(again, allowance);
+        }
+        if (stalled || !allowance.remains()) {
+            return false;
+        }
+        if (lookBack != null) {
             // New jobs come behind the earlier ones. While there is room, the search for those goes on.
-            return !hasRoomForEarlierJobs() && atEnd();
+            return !room.mayWait(LookBack.BATCH) && atEnd();
         }
-        long sequence = again != null ? again.streamSequence() : paused ? 0 : nextNew(allowance);
+        long sequence = nextNew(allowance);
         if (sequence == 0) {
             return allowance.remains() && atEnd();
         }
+        if (order == null || !order.hasKeys() || moved.isWithFormer(sequence)) {
+            return deliver(sequence, null, allowance);
+        }
+        return count(allowance)
+                && switch (search.step(order, sequence, allowance)) {
+                    case FOUND -> deliver(sequence, null, allowance);
+                    case PASSED_OVER -> true;
+                    case BLOCKED -> atEnd();
+                };
+    }
+
+    private boolean deliverPending(PendingSet.Entry again, Allowance allowance) {
+        if (again.waiting() || !moved.isAnothers(again.streamSequence())) {
+            return deliver(again.streamSequence(), again, allowance);
+        }
+        acks.handOver(again);
+        allowance.spend(1);
+        return true;
+    }
+
+    /** @param again null for a new message */
+    private boolean deliver(long sequence, PendingSet.Entry again, Allowance allowance) {
         if (undelivered.isFinished(live(), sequence)) {
             return count(allowance) && passFinished(sequence, again, allowance);
         }
-        if (moved.isWithFormer(sequence)) {
-            wakeIn(HANDOVER_RETRY_NANOS);
+        long wait = moved.isWithFormer(sequence) ? HANDOVER_RETRY_NANOS : rate.delay();
+        if (wait > 0) {
+            alarm.wakeIn(wait);
             return atEnd();
         }
         MessageView message = count(allowance) ? cursor.load(sequence) : null;
@@ -258,15 +273,29 @@ public final class Delivery {
             progress.skipTo(sequence);
             return true;
         }
-        if (again == null && order != null && order.isTaken(message.subject())) {
-            return passOver(message, allowance);
+        if (again != null
+                && again.waiting()
+                && live().redriven(sequence) == null
+                && undelivered.isSchedule(live(), message)) {
+            allowance.delivered(message.payload().remaining());
+            return dropSchedule(again);
         }
         long delay = again == null ? pace.delay(message, context.loop().steady()) : 0;
         if (delay > 0) {
-            wakeIn(delay);
+            alarm.wakeIn(delay);
             return atEnd();
         }
         return send(message, again, allowance);
+    }
+
+    /** Forgets a waiting message whose headers show it to be a schedule, and leaves it in the stream; answers true. */
+    private boolean dropSchedule(PendingSet.Entry entry) {
+        if (context.machine().config().retention() == RetentionPolicy.LIMITS) {
+            acks.finishedElsewhere(entry);
+        } else {
+            acks.handOver(entry);
+        }
+        return true;
     }
 
     /** Passes over a job that another consumer has run; answers true. */
@@ -281,21 +310,10 @@ public final class Delivery {
         return true;
     }
 
-    /** Passes over a message whose key is taken; answers whether to go on. */
-    private boolean passOver(MessageView message, Allowance allowance) {
-        allowance.delivered(message.payload().remaining());
-        acks.passOver(message.sequence(), message.subject());
-        undelivered.delivered();
-        return true;
-    }
-
     private long nextNew(Allowance allowance) {
-        if (tooManyWaiting()) {
-            return 0;
-        }
         long wait = pace.remaining(context.loop().steady());
         if (wait > 0) {
-            wakeIn(wait);
+            alarm.wakeIn(wait);
             return 0;
         }
         return cursor.next(allowance);
@@ -309,73 +327,17 @@ public final class Delivery {
         return false;
     }
 
-    /** Whether no further message may be passed over. Those that are waiting still go when their keys are free. */
-    public boolean tooManyWaiting() {
-        int waiting = live().pending().waiting();
-        if (waiting < PENDING_WITHOUT_MEMORY) {
-            return false;
-        }
-        if (waiting >= KeyOrder.MOST_WAITING) {
-            return true;
-        }
-        boolean noMemory = context.account().stateRefusal(context.machine(), 0) != null;
-        if (noMemory) {
-            wakeIn(MEMORY_RETRY_NANOS);
-        }
-        return noMemory;
+    public Room room() {
+        return room;
+    }
+
+    /** Whether a message is ready and waits only for the consumer's rate. */
+    public boolean waitsForRate() {
+        return rate.isHolding();
     }
 
     public boolean waitsForArchive() {
         return cursor.waitsForArchive();
-    }
-
-    /** Whether as many messages are unacknowledged as the configuration allows. */
-    public boolean windowFull() {
-        int window = context.ackWindow(config());
-        return window > 0 && live().ackPending() >= window;
-    }
-
-    /** Whether new messages wait for acknowledgements. */
-    private boolean stalled() {
-        if (config().ackPolicy() == AckPolicy.NONE) {
-            return false;
-        }
-        DeadLetterState letters = live().deadLetters();
-        if (windowFull() || (letters != null && letters.waiting().size() >= MOST_WAITING_DEAD_LETTERS)) {
-            return true;
-        }
-        ApiError refusal = pendingRefusal();
-        if (refusal == null) {
-            return false;
-        }
-        if (!warnedOfMemory) {
-            warnedOfMemory = true;
-            LOG.info("consumer {} waits for acknowledgements: {}", subjectNames, refusal.description());
-        }
-        wakeIn(MEMORY_RETRY_NANOS);
-        return true;
-    }
-
-    /** Why the pending set may not grow; null when it may. */
-    public ApiError pendingRefusal() {
-        return live().ackPending() < PENDING_WITHOUT_MEMORY
-                ? null
-                : context.account().stateRefusal(context.machine(), 0);
-    }
-
-    private void wakeIn(long nanos) {
-        long at = context.loop().steady() + nanos;
-        if (timer != null) {
-            if (timerAt <= at) {
-                return;
-            }
-            timer.cancel();
-        }
-        timerAt = at;
-        timer = context.loop().schedule(nanos, () -> {
-            timer = null;
-            wake.run();
-        });
     }
 
     private boolean send(MessageView message, PendingSet.Entry again, Allowance allowance) {
@@ -445,6 +407,8 @@ public final class Delivery {
     }
 
     private void delivered(MessageView message, PendingSet.Entry again, long now) {
+        rate.sent(now);
+        search.delivered(again == null);
         if (again == null || (again.waiting() && again.streamSequence() == message.sequence())) {
             acks.noteTime(message);
         }
@@ -467,7 +431,7 @@ public final class Delivery {
         boolean inherited =
                 context.group().replicated() && live.created() < context.group().leaderSince() && live.epoch() == 0;
         boolean inStreamOrder = acks.order() == null && live.initialAfter(live.deliveredStream()) == 0;
-        if (!inherited || !inStreamOrder || config().ackPolicy() == AckPolicy.NONE || pendingRefusal() != null) {
+        if (!inherited || !inStreamOrder || config().ackPolicy() == AckPolicy.NONE || room.pendingRefusal() != null) {
             return;
         }
         long now = context.loop().steady();
@@ -495,7 +459,7 @@ public final class Delivery {
         if (!pulls.isEmpty()) {
             refusal = context.account().memoryRefusal(0);
         } else if (live().pending().queued() == 0) {
-            refusal = pendingRefusal();
+            refusal = room.pendingRefusal();
         }
         if (refusal == null) {
             String names =

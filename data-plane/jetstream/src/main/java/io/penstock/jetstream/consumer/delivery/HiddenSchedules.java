@@ -94,17 +94,20 @@ final class HiddenSchedules {
 
     /** Whether the consumer passes over its next message, which then counts no more. */
     boolean passesOver(ConsumerState consumer, MessageView message) {
+        if (!isHidden(consumer, message)) {
+            return false;
+        }
+        count -= isCounted(message.sequence()) ? 1 : 0;
+        return true;
+    }
+
+    boolean isHidden(ConsumerState consumer, MessageView message) {
         StreamConfig config = stream.config();
         if (!(config.allowMsgSchedules() || config.mirror() != null) || !wouldRun(consumer.config())) {
             return false;
         }
-        boolean counted = isCounted(message.sequence());
         // A mirror's schedules are not counted, and it may keep those that have fired.
-        if (!(counted || hasPattern(message)) || !hides(consumer, message::headers)) {
-            return false;
-        }
-        count -= counted ? 1 : 0;
-        return true;
+        return (isCounted(message.sequence()) || hasPattern(message)) && hides(consumer, message::headers);
     }
 
     /** Whether the consumer will pass over the waiting schedule at this sequence, which its filter matches. */

@@ -68,6 +68,11 @@ public final class PendingCount {
         return passes;
     }
 
+    /** Whether a message that the consumer has reached is a schedule that it never gets. */
+    boolean isSchedule(ConsumerState consumer, MessageView message) {
+        return hidden.isHidden(consumer, message);
+    }
+
     /** Whether a message that matches is a schedule or a finished job, which the consumer never gets. */
     boolean hides(ConsumerState consumer, long sequence) {
         return hidden.hides(consumer, sequence) || isFinished(consumer, sequence);

@@ -20,17 +20,27 @@ import java.util.regex.Pattern;
  * What a consumer's metadata switches on.
  *
  * @param deadLetterSubject where messages go that are given up; empty for nowhere
- * @param keyToken the subject token, counted from 1, whose values are each delivered one message at a time; 0 for none
+ * @param keyToken the subject token, counted from 1, whose values take turns; 0 for none
+ * @param keyLimit how many messages of a key may be with workers; 0 for one, in strict order
  * @param holdNanos how long a connected worker may keep a message; 0 when only ack_wait applies
  * @param nakDelays the delays of plain naks, by delivery count
+ * @param rateGapNanos the time between two deliveries; 0 without a rate
  */
-public record ConsumerFeatures(String deadLetterSubject, int keyToken, long holdNanos, List<Duration> nakDelays) {
+public record ConsumerFeatures(
+        String deadLetterSubject,
+        int keyToken,
+        int keyLimit,
+        long holdNanos,
+        List<Duration> nakDelays,
+        long rateGapNanos) {
     public static final String PREFIX = "penstock.";
     public static final String DEAD_LETTER_SUBJECT = "penstock.dead_letter_subject";
     public static final String KEY_TOKEN = "penstock.key_token";
-    public static final ConsumerFeatures NONE = new ConsumerFeatures("", 0, 0, List.of());
+    public static final String KEY_LIMIT = "penstock.key_limit";
+    public static final ConsumerFeatures NONE = new ConsumerFeatures("", 0, 0, 0, List.of(), 0);
 
     private static final int MOST_KEY_TOKEN = 255;
+    private static final int MOST_KEY_LIMIT = 1_000;
     private static final int MOST_SUBJECT_BYTES = 1_024;
     private static final Pattern DIGITS = Pattern.compile("[0-9]{1,9}");
 
@@ -40,14 +50,18 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken, long hold
         String token = config.metadata().get(KEY_TOKEN);
         String hold = config.metadata().get(WorkerSettings.HOLD_KEY);
         String delays = config.metadata().get(WorkerSettings.NAK_DELAY_KEY);
-        if (subject == null && token == null && hold == null && delays == null) {
+        String limit = config.metadata().get(KEY_LIMIT);
+        String rate = config.metadata().get(WorkerSettings.RATE_KEY);
+        if (subject == null && token == null && hold == null && delays == null && rate == null) {
             return NONE;
         }
         return new ConsumerFeatures(
                 subject == null ? "" : orElse(() -> subject(subject.strip(), config), ""),
                 token == null ? 0 : orElse(() -> token(token.strip(), config), 0),
+                limit == null ? 0 : orElse(() -> limit(limit.strip(), config), 0),
                 hold == null ? 0 : orElse(() -> hold(hold, config), 0L),
-                delays == null ? List.of() : orElse(() -> delays(delays, config), List.of()));
+                delays == null ? List.of() : orElse(() -> delays(delays, config), List.of()),
+                rate == null ? 0 : orElse(() -> rateGap(rate), 0L));
     }
 
     private static <T> T orElse(Supplier<T> value, T off) {
@@ -73,6 +87,8 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken, long hold
             switch (key) {
                 case DEAD_LETTER_SUBJECT -> subject(value.strip(), config);
                 case KEY_TOKEN -> token(value.strip(), config);
+                case KEY_LIMIT -> limit(value.strip(), config);
+                case WorkerSettings.RATE_KEY -> rateGap(value);
                 case WorkerSettings.HOLD_KEY -> hold(value, config);
                 case WorkerSettings.NAK_DELAY_KEY -> delays(value, config);
                 case WorkerSettings.MANAGED_FIELDS_KEY -> {
@@ -80,9 +96,23 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken, long hold
                 }
                 default ->
                     throw invalid("\"" + key + "\" is not known; the keys are " + DEAD_LETTER_SUBJECT + ", " + KEY_TOKEN
-                            + ", " + WorkerSettings.HOLD_KEY + " and " + WorkerSettings.NAK_DELAY_KEY);
+                            + ", " + KEY_LIMIT + ", " + WorkerSettings.HOLD_KEY + ", " + WorkerSettings.NAK_DELAY_KEY
+                            + " and " + WorkerSettings.RATE_KEY);
             }
         });
+        if (stored.containsKey(KEY_TOKEN) && config.metadata().containsKey(KEY_LIMIT)) {
+            requireToken(config);
+        }
+    }
+
+    /** Refuses to add or change a key that a leader of release 0.6.0 would ignore. */
+    public static void checkForOlderNodes(ConsumerConfig config, Map<String, String> stored) {
+        for (String key : List.of(KEY_LIMIT, WorkerSettings.RATE_KEY)) {
+            String value = config.metadata().get(key);
+            if (value != null && !value.equals(stored.get(key))) {
+                throw invalid(key + " needs release 0.7.0 on all nodes of all regions");
+            }
+        }
     }
 
     private static String subject(String subject, ConsumerConfig config) {
@@ -118,6 +148,27 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken, long hold
             throw invalid(KEY_TOKEN + " needs ack policy explicit");
         }
         return token;
+    }
+
+    private static int limit(String text, ConsumerConfig config) {
+        int limit = DIGITS.matcher(text).matches() ? Integer.parseInt(text) : 0;
+        if (limit < 1 || limit > MOST_KEY_LIMIT) {
+            throw invalid(
+                    KEY_LIMIT + " must be a number of messages from 1 to " + MOST_KEY_LIMIT + ", not \"" + text + "\"");
+        }
+        requireToken(config);
+        token(config.metadata().get(KEY_TOKEN).strip(), config);
+        return limit;
+    }
+
+    private static void requireToken(ConsumerConfig config) {
+        if (!config.metadata().containsKey(KEY_TOKEN)) {
+            throw invalid(KEY_LIMIT + " needs " + KEY_TOKEN + ", which says where the key is in the subject");
+        }
+    }
+
+    private static long rateGap(String text) {
+        return parsed(() -> WorkerSettings.rateGap(text)).toNanos();
     }
 
     private static long hold(String text, ConsumerConfig config) {

@@ -37,12 +37,18 @@ public record Replacement(int oldId, long next, SequenceBitmap unfinished) {
             return new Replacement(old.id(), 0, unfinished);
         }
         long[] needed = needed(old, stream);
+        int most = mostListed(old);
         LongStream.of(needed)
-                .limit(MOST_UNFINISHED)
+                .limit(most)
                 .filter(sequence -> store.nextSequence(filter, sequence, sequence) != 0)
                 .forEach(unfinished::add);
-        long next = needed.length > MOST_UNFINISHED ? needed[MOST_UNFINISHED] : old.nextSequence();
+        long next = needed.length > most ? needed[most] : old.nextSequence();
         return new Replacement(old.id(), next, unfinished);
+    }
+
+    /** Waiting messages come on top, because the finished messages of other keys lie behind them. */
+    private static int mostListed(ConsumerState old) {
+        return MOST_UNFINISHED + old.pending().waiting();
     }
 
     private static boolean movesStart(ConsumerConfig now, ConsumerConfig next) {
@@ -53,7 +59,7 @@ public record Replacement(int oldId, long next, SequenceBitmap unfinished) {
 
     /** Rising sequences. A given-up message counts where the stream keeps it for this consumer. */
     private static long[] needed(ConsumerState old, StreamConfig stream) {
-        int most = MOST_UNFINISHED + 1;
+        int most = mostListed(old) + 1;
         LongStream.Builder pending = LongStream.builder();
         int count = 0;
         for (PendingSet.Entry e = old.pending().first(); e != null && count++ < most; e = e.next()) {

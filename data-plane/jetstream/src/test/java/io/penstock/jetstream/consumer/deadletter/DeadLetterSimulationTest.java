@@ -89,7 +89,10 @@ class DeadLetterSimulationTest {
         /** By key, the highest stream sequence that was delivered. */
         private final Map<String, Long> highest = new HashMap<>();
 
-        /** The same when the filter last gained the key. Its given-up jobs come again then, as for a new consumer. */
+        /** The same with the deliveries that had no key token. */
+        private final Map<String, Long> highestEver = new HashMap<>();
+
+        /** That when the filter last gained the key. Its given-up jobs come again then, as for a new consumer. */
         private final Map<String, Long> highestAtWidening = new HashMap<>();
 
         private record InFlight(String value, long pulledAt) {}
@@ -151,7 +154,8 @@ class DeadLetterSimulationTest {
                 faults.bury();
                 if (made != null && made.payload().contains("\"config\"")) {
                     if (narrowed && !narrow) {
-                        List.of("S.2", "S.3").forEach(key -> highestAtWidening.put(key, highest.getOrDefault(key, 0L)));
+                        List.of("S.2", "S.3")
+                                .forEach(key -> highestAtWidening.put(key, highestEver.getOrDefault(key, 0L)));
                     }
                     narrowed = narrow;
                     if (byKey != withKey) {
@@ -233,6 +237,8 @@ class DeadLetterSimulationTest {
                     if (message.header("Penstock-Redriven") == null) {
                         storedAt.put(
                                 message.payload(), Long.valueOf(message.reply().split("\\.")[7]));
+                        highestEver.merge(
+                                message.subject(), Long.valueOf(message.reply().split("\\.")[5]), Math::max);
                     }
                     if (byKey) {
                         checkKey(message, pulledAt);

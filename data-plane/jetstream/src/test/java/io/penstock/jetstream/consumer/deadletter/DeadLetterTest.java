@@ -336,6 +336,10 @@ class DeadLetterTest {
         "metadata":{"penstock.key_token":"2.0"}                              | from 1 to 255, not "2.0"
         "metadata":{"penstock.key_token":"1"},"ack_policy":"all"             | needs ack policy explicit
         "metadata":{"penstock.key_token":"3"},"filter_subject":"orders.*"    | is 3, but orders.* has fewer tokens
+        "metadata":{"penstock.key_limit":"3"}                                | penstock.key_limit needs penstock.key_token
+        "metadata":{"penstock.key_token":"1","penstock.key_limit":"0"}       | from 1 to 1000, not "0"
+        "metadata":{"penstock.key_token":"1","penstock.key_limit":"1001"}    | from 1 to 1000, not "1001"
+        "metadata":{"penstock.rate":"50"}                                    | such as 50/s or 600/m, not "50"
         """)
     void refusesMetadataWithItsCause(String config, String cause) {
         node.createStream("ORDERS", "\"subjects\":[\"orders.>\"]");
