@@ -4,6 +4,7 @@ import (
 	"context"
 	"net"
 	"strings"
+	"time"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
@@ -76,6 +77,11 @@ var Connector = &engine.Kind{
 		{Name: "webhook", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "For `webhook_out`, whose address is `url_wo`", Attrs: []kind.Attr{
 			{Name: "concurrency", Type: kind.Int, Mode: kind.Follow, Unset: int64(1), Min: 1, Max: 16, Doc: "Requests at a time; 1 keeps the order"},
 			trimmed("content_type", "For messages without a `Content-Type` header; by default `application/octet-stream`"),
+			{Name: "max_attempts", Type: kind.Int, Mode: kind.Follow, Unset: int64(10), Min: 2, Max: 100,
+				Doc: "The failed calls after which a message becomes a dead letter; those during an outage do not count. Needs the `on_error` `dead_letter` and a `concurrency` above 1"},
+			{Name: "retry_delays", Type: kind.DurationList, Mode: kind.Follow, Unset: kind.ByServer,
+				Doc: "The waits before a message's retries, each from 1s to 1h; the last one repeats. By default 10s, 1m and 5m. Applies where `max_attempts` does"},
+			{Name: "timeout", Type: kind.Duration, Mode: kind.Follow, Unset: "10s", Min: int64(time.Second), Max: int64(5 * time.Minute), Doc: "How long a call may take"},
 		}},
 		connectorSecret("password_wo", "The password of `username`"),
 		connectorSecret("tls_key_wo", "The unencrypted PEM key of `tls.certificate`"),

@@ -470,7 +470,7 @@ export interface paths {
         get?: never;
         put?: never;
         /**
-         * Skip what stalls a connector
+         * Skip what holds up a connector
          * @description It leaves out the one message that cannot pass, or the records that the source has lost, and continues. The answer is 409 unless `position` is the status's `blocked_at`.
          */
         post: operations["skipConnectorPosition"];
@@ -7392,7 +7392,7 @@ export interface components {
             cause: "name_lookup" | "address_denied" | "unreachable" | "tls" | "login" | "not_found" | "permission" | "destination" | "message" | "position_lost" | "stream" | "internal" | null;
             /** @description Why it is not running. */
             reason: string | null;
-            /** @description Names the message or the missing records at which it stalls, if `skip` can pass them. */
+            /** @description Names the message or the missing records at which it stalls or retries, if `skip` can pass them. */
             blocked_at: string | null;
             /**
              * Format: int64
@@ -7439,6 +7439,19 @@ export interface components {
             concurrency: number;
             /** @description For messages without a `Content-Type` header. By default `application/octet-stream`. */
             content_type: string | null;
+            /**
+             * Format: int64
+             * @description The failed calls after which a message becomes a dead letter, by default 10. Calls during an outage do not count. It applies with `on_error: dead_letter` and a `concurrency` above 1.
+             */
+            max_attempts: number;
+            /** @description The waits before a message's retries, each from 1s to 1h; the last one repeats. By default 10s, 1m and 5m. They apply where `max_attempts` does. */
+            retry_delays: string[];
+            /**
+             * Format: duration-go
+             * @description How long a call may take, from 1s to 5m. By default 10s.
+             * @example 72h
+             */
+            timeout: string;
         };
         ConnectorWebhookInput: {
             /** @description Required at the creation. */
@@ -7453,6 +7466,19 @@ export interface components {
              * @example application/json
              */
             content_type?: string | null;
+            /**
+             * Format: int64
+             * @description The failed calls after which a message becomes a dead letter, by default 10. Calls during an outage do not count. It applies with `on_error: dead_letter` and a `concurrency` above 1.
+             */
+            max_attempts?: number | null;
+            /** @description The waits before a message's retries, each from 1s to 1h; the last one repeats. By default 10s, 1m and 5m. They apply where `max_attempts` does. */
+            retry_delays?: string[] | null;
+            /**
+             * Format: duration-go
+             * @description How long a call may take, from 1s to 5m. By default 10s.
+             * @example 30s
+             */
+            timeout?: string | null;
         };
         Consumer: {
             name: components["schemas"]["ConsumerName"];

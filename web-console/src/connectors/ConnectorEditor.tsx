@@ -10,8 +10,9 @@ import { ErrorLine } from '../ui/ErrorPanel';
 import { Choice, Field } from '../ui/Field';
 import { Locked, SelectField, TextField } from '../ui/FormFields';
 import { StateMark } from '../ui/StateMark';
+import { CountField, DurationsField } from '../ui/TypedFields';
 import { useChangeDenied } from './api';
-import { prefixOf, suggestedPrefix } from './connector-form';
+import { prefixOf, retriesEach, suggestedPrefix } from './connector-form';
 import { Guarantee } from './parts';
 import { type FieldsProps, RemoteFields } from './RemoteFields';
 import { isInbound, TYPES } from './words';
@@ -76,6 +77,24 @@ export function ConnectorEditor({ form, editing, act, call, onSubmit, cancel, ch
               subject
               help="Another stream must store it."
             />
+          ) : null}
+          {form.values.type === 'webhook_out' && retriesEach(form.values.on_error, Number(form.values.concurrency)) ? (
+            <div className="pair stacks">
+              <CountField
+                label="Attempts"
+                optional
+                placeholder="10"
+                help="Then the message is a dead letter. Calls during an outage do not count."
+                {...textProps(form, 'max_attempts')}
+              />
+              <DurationsField
+                label="Retry delays"
+                optional
+                placeholder="10s 1m 5m"
+                help="The last one repeats."
+                {...textProps(form, 'retry_delays')}
+              />
+            </div>
           ) : null}
         </Group>
         <div className="action-bar">

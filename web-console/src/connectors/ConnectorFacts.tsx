@@ -3,6 +3,7 @@ import { Fragment } from 'react';
 import { bytes, count, plural } from '../lib/format';
 import { Ago } from '../ui/Ago';
 import type { Connector } from './api';
+import { retriesEach } from './connector-form';
 import { Guarantee } from './parts';
 import { isInbound, remoteName } from './words';
 
@@ -81,6 +82,12 @@ export function Settings({ connector }: { connector: Connector }) {
         'Routing key': type === 'rabbitmq_out' && (mono(rabbitmq?.routing_key) || 'the message’s subject'),
         'Repeated message ids': type === 'rabbitmq_in' && (rabbitmq?.deduplicate ? 'dropped' : 'stored'),
         'Concurrent requests': webhook?.concurrency,
+        'Time-out': webhook?.timeout,
+        'A failed call':
+          webhook &&
+          (retriesEach(connector.on_error, webhook.concurrency)
+            ? `is retried after ${webhook.retry_delays.join(', then ')}, for ${webhook.max_attempts} attempts`
+            : 'is retried while later messages wait'),
         'Content type': mono(webhook?.content_type),
         'User name': mono(kafka?.username ?? rabbitmq?.username),
         'SASL mechanism': kafka?.sasl_mechanism,

@@ -147,12 +147,12 @@ function Detail({ connector }: { connector: Connector }) {
   );
 }
 
-/** What stalled the connector when the dialog opened. The status can change while it is open. */
+/** What held up the connector when the dialog opened. The status can change while it is open. */
 type Blocked = Pick<Connector['status'], 'reason' | 'cause'> & { position: string };
 
 function ConfirmSkip({ connector, blocked, onClose }: { connector: Connector; blocked: Blocked; onClose: () => void }) {
   const refresh = useRefresh();
-  const message = blocked.cause === 'message';
+  const message = blocked.cause === 'message' || connector.type === 'webhook_out';
   return (
     <DangerDialog
       opened

@@ -3,7 +3,7 @@ import { inputProps, textProps } from '../lib/form-input';
 import { Choice, Field } from '../ui/Field';
 import { FileTextField } from '../ui/FileTextField';
 import { CheckField, LinesField, Locked, More, SelectField, TextField } from '../ui/FormFields';
-import { SizeField } from '../ui/TypedFields';
+import { DurationField, SizeField } from '../ui/TypedFields';
 import type { Connector } from './api';
 import type { ConnectorForm } from './connector-form';
 
@@ -190,9 +190,17 @@ function WebhookFields(props: FieldsProps) {
       />
       <SelectField
         label="Concurrent requests"
-        help="Only 1 keeps the order of messages."
+        help="Only 1 keeps the order of messages. With more and with dead letters, a failed message holds up no other."
         options={Array.from({ length: MAX_CONCURRENCY }, (_, at) => option(String(at + 1)))}
         {...textProps(form, 'concurrency')}
+      />
+      <DurationField
+        label="Time-out"
+        unit="seconds"
+        optional
+        placeholder="10s"
+        help="How long a call may take, up to 5 minutes."
+        {...textProps(form, 'timeout')}
       />
     </>
   );

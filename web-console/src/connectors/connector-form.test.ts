@@ -32,6 +32,25 @@ it('reads the largest request as a size, and removes the second signing secret w
   });
 });
 
+it('sends a webhook’s retry settings only while it retries each message', () => {
+  const calls = { max_attempts: 3, retry_delays: ['5s', '2m'], timeout: '30s' };
+  const hook: Connector = {
+    ...CONNECTOR,
+    type: 'webhook_out',
+    on_error: 'dead_letter',
+    secrets_set: [],
+    webhook: { origin: 'https://example.com', concurrency: 4, content_type: null, ...calls },
+  };
+  expect(toConnector(formOf(hook)).webhook).toEqual({ concurrency: 4, ...calls });
+  expect(toPatch(hook, { ...formOf(hook), retry_delays: '2 s, 1 min', timeout: '45' })).toEqual({
+    webhook: { retry_delays: ['2s', '1m'], timeout: '45s' },
+  });
+  expect(toPatch(hook, { ...formOf(hook), concurrency: '1' })).toEqual({
+    webhook: { concurrency: 1, max_attempts: null, retry_delays: null },
+  });
+  expect(formErrors({ ...formOf(hook), retry_delays: 'soon' }, true).retry_delays).toMatch('not a duration');
+});
+
 const FILLED: ConnectorForm = {
   ...EMPTY_CONNECTOR,
   name: 'c',

@@ -1,7 +1,10 @@
 import type { ApiError } from '../api/error';
 import { changesOf } from '../lib/changes';
+import { toDuration } from '../lib/duration';
 import { literalProblem, nameProblem, subjectProblem } from '../lib/subject';
-import { problemOf, valueOf } from '../lib/typed/reading';
+import { readCount } from '../lib/typed/count';
+import { readDuration, readDurations } from '../lib/typed/duration';
+import { problemOf, problemsOf, valueOf } from '../lib/typed/reading';
 import { readSize } from '../lib/typed/size';
 import type { Connector, ConnectorCreate, ConnectorPatch, ConnectorType } from './api';
 import { isInbound } from './words';
@@ -40,6 +43,9 @@ export const EMPTY_CONNECTOR = {
   url: '',
   concurrency: '1',
   content_type: '',
+  max_attempts: '',
+  retry_delays: '',
+  timeout: '',
   authorization: '',
   remove_authorization: false,
   signing_secret: '',
@@ -61,11 +67,38 @@ export function formOf(connector: Connector): ConnectorForm {
     max_request_bytes: String(kafka?.max_request_bytes ?? ''),
     content_type: webhook?.content_type ?? '',
     concurrency: String(webhook?.concurrency ?? 1),
+    max_attempts: String(webhook?.max_attempts ?? ''),
+    retry_delays: webhook?.retry_delays.join(' ') ?? '',
+    timeout: webhook?.timeout ?? '',
   };
 }
 
 const given = (text: string) => text.trim() || undefined;
 const requestSize = (form: ConnectorForm) => readSize(form.max_request_bytes, 'B');
+
+/** Whether later messages pass a failed one, so that attempts and delays apply. */
+export const retriesEach = (onError: Connector['on_error'], concurrency: number): boolean =>
+  onError === 'dead_letter' && concurrency > 1;
+
+/** A hidden field reads as empty. */
+function readCalls(form: ConnectorForm) {
+  const each = retriesEach(form.on_error, Number(form.concurrency));
+  return {
+    max_attempts: readCount(each ? form.max_attempts : ''),
+    retry_delays: readDurations(each ? form.retry_delays : ''),
+    timeout: readDuration(form.timeout, 'seconds'),
+  };
+}
+
+function callsOf(form: ConnectorForm) {
+  const read = readCalls(form);
+  const timeout = valueOf(read.timeout);
+  return {
+    max_attempts: valueOf(read.max_attempts) ?? undefined,
+    retry_delays: valueOf(read.retry_delays)?.map(toDuration),
+    timeout: timeout === null ? undefined : toDuration(timeout),
+  };
+}
 
 /** People also write a prefix as `orders.` or `orders.>`. */
 export const prefixOf = (form: ConnectorForm): string => form.subject_prefix.replace(/\.[>*]?$/, '');
@@ -108,6 +141,7 @@ function remoteOf(form: ConnectorForm): Pick<ConnectorCreate, 'kafka' | 'rabbitm
           url: given(form.url),
           concurrency: Number(form.concurrency),
           content_type: given(form.content_type),
+          ...callsOf(form),
         },
       };
   }
@@ -176,6 +210,7 @@ export function formErrors(form: ConnectorForm, editing: boolean): Errors {
   const errors: Errors = { name: needed(form.name, 'A name') };
   if (form.type !== 'webhook_out') errors.hosts = needed(form.hosts, 'A host');
   else if (!editing) errors.url = needed(form.url, 'A URL');
+  if (form.type === 'webhook_out') Object.assign(errors, problemsOf(readCalls(form)));
   if (form.type.startsWith('kafka')) errors.topic = needed(form.topic, 'A topic');
   if (form.type === 'kafka_out') errors.max_request_bytes = problemOf(requestSize(form));
   if (form.type === 'rabbitmq_in') errors.queue = needed(form.queue, 'A queue');

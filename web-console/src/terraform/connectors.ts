@@ -1,4 +1,4 @@
-import { type Attribute, flag, list, needed, number, object, reference, size, text } from './attributes';
+import { type Attribute, duration, flag, list, needed, number, object, reference, size, text } from './attributes';
 
 export const CONNECTOR: readonly Attribute[] = [
   reference('account', 'account_id'),
@@ -30,7 +30,13 @@ export const CONNECTOR: readonly Attribute[] = [
     text('routing_key'),
     flag('deduplicate'),
   ]),
-  object('webhook', [number('concurrency', 1), text('content_type')]),
+  object('webhook', [
+    number('concurrency', 1),
+    text('content_type'),
+    number('max_attempts', 10),
+    list('retry_delays', { when: (webhook) => String(webhook.retry_delays) !== '10s,1m,5m' }),
+    duration('timeout', '10s'),
+  ]),
 ];
 
 /** Returns a comment line that names the write-only attributes whose values the API does not return. */

@@ -43,7 +43,17 @@ export const CONNECTOR: Connector = {
   ...stamps(0),
 };
 
-const WEBHOOK = { kafka: null, webhook: { origin: 'https://hooks.example.com', concurrency: 1, content_type: null } };
+const WEBHOOK = {
+  kafka: null,
+  webhook: {
+    origin: 'https://hooks.example.com',
+    concurrency: 1,
+    content_type: null,
+    max_attempts: 10,
+    retry_delays: ['10s', '1m', '5m'],
+    timeout: '10s',
+  },
+};
 
 /** Adds a stalled connector and a running one. */
 export function addConnectors(state: TestingState): TestingState {

@@ -36,6 +36,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Connectors through the API, and their leases through heartbeats. Time passes by moving the workers' rows back. */
 @QuarkusTest
@@ -243,8 +245,9 @@ public class ConnectorsTest extends PlanTest {
         assertThat(first.beat(running(resumed, 9)).getFirst().positions()).isEmpty();
     }
 
-    @Test
-    void aSkipReachesTheWorkerOnlyForThePositionThatStallsIt() {
+    @ParameterizedTest
+    @CsvSource({"STALLED, MESSAGE", "RETRYING, DESTINATION"})
+    void aSkipReachesTheWorkerOnlyForThePositionThatHoldsItUp(ConnectorState state, Cause cause) {
         String path = create();
         Assignment held = first.beat().getFirst();
         Map<String, Object> body = Map.of("position", "0:5");
@@ -252,8 +255,8 @@ public class ConnectorsTest extends PlanTest {
         Report stalled = new Report(
                 held.id(),
                 held.epoch(),
-                ConnectorState.STALLED,
-                Cause.MESSAGE,
+                state,
+                cause,
                 "Too large.",
                 1L,
                 null,

@@ -222,6 +222,28 @@ class RealConnectorsTest extends ApiTest {
     }
 
     @Test
+    void onlyAWebhookThatRetriesEachMessageHasNoAckWindow() {
+        ApiClient api = tenant.api();
+        Map<String, Object> body = new HashMap<>(ConnectorsTest.webhook());
+        body.putAll(Map.of("on_error", "dead_letter", "dead_letter_subject", "dead"));
+        String consumer = tenant.accountPath() + "/streams/S/consumers/"
+                + ConnectorNames.consumer(create(body).id());
+
+        Map<String, Object> each = Map.of("concurrency", 4, "retry_delays", List.of("90s"));
+        assertThat(succeeded(api.patch(path, Map.of("webhook", each), "If-Match", "*"))
+                        .body()
+                        .path("webhook")
+                        .toString())
+                .contains("\"max_attempts\":10", "\"retry_delays\":[\"1m30s\"]", "\"timeout\":\"10s\"");
+        assertThat(assignment().definition().webhook().retryDelays()).containsExactly("1m30s");
+        assertThat(api.get(consumer).body().findValuesAsText("max_ack_pending")).containsOnly("-1");
+
+        Map<String, Object> ordered = Map.of("concurrency", 1, "retry_delays", List.of("10s", "60s", "5m"));
+        succeeded(api.patch(path, Map.of("webhook", ordered), "If-Match", "*"));
+        assertThat(api.get(consumer).body().findValuesAsText("max_ack_pending")).containsOnly("1000");
+    }
+
+    @Test
     void onlyTheConnectorTakesFromItsConsumer() throws Exception {
         Assignment held = create(ConnectorsTest.webhook());
         String name = ConnectorNames.consumer(held.id());

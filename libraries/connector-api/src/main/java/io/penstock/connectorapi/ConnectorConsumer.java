@@ -27,6 +27,9 @@ public final class ConnectorConsumer {
                 .put("max_deliver", -1);
         if (definition.type() == ConnectorType.KAFKA_OUT) {
             config.put("max_ack_pending", MAX_ACK_PENDING);
+        } else if (definition.retriesEachMessage()) {
+            // Messages that wait for a retry would fill any window. The account's memory on the nodes bounds them.
+            config.put("max_ack_pending", -1);
         }
         if (!definition.filterSubjects().isEmpty()) {
             definition.filterSubjects().forEach(config.putArray("filter_subjects")::add);

@@ -95,8 +95,35 @@ public record Definition(
      *
      * @param origin scheme, host and port; the whole URL is {@link ConnectorSecrets#url}
      * @param contentType for messages without one, or null for {@code application/octet-stream}
+     * @param retryDelays durations such as {@code 1m30s}, like {@code timeout}; the last one repeats
      */
-    public record Webhook(String origin, int concurrency, String contentType) {}
+    public record Webhook(
+            String origin,
+            int concurrency,
+            String contentType,
+            Integer maxAttempts,
+            List<String> retryDelays,
+            String timeout) {
+        public static final int DEFAULT_MAX_ATTEMPTS = 10;
+        public static final List<String> DEFAULT_RETRY_DELAYS = List.of("10s", "1m", "5m");
+        public static final String DEFAULT_TIMEOUT = "10s";
+
+        /** Earlier releases stored and sent none of the last three settings. */
+        public Webhook {
+            maxAttempts = Objects.requireNonNullElse(maxAttempts, DEFAULT_MAX_ATTEMPTS);
+            retryDelays = Objects.requireNonNullElse(retryDelays, DEFAULT_RETRY_DELAYS);
+            timeout = Objects.requireNonNullElse(timeout, DEFAULT_TIMEOUT);
+        }
+
+        public Webhook(String origin, int concurrency, String contentType) {
+            this(origin, concurrency, contentType, null, null, null);
+        }
+    }
+
+    /** Whether later messages pass a failed one. That needs dead letters, and a webhook that promises no order. */
+    public boolean retriesEachMessage() {
+        return webhook != null && webhook.concurrency() > 1 && onError == OnError.DEAD_LETTER;
+    }
 
     /**
      * A digest of the settings that decide who receives the secrets. Secrets are sealed with it, so its computation

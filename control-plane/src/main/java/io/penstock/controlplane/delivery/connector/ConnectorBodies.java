@@ -25,6 +25,14 @@ public final class ConnectorBodies {
     private static final String CONTENT_TYPE =
             "For messages without a `Content-Type` header. By default `application/octet-stream`.";
 
+    private static final String MAX_ATTEMPTS =
+            "The failed calls after which a message becomes a dead letter, by default 10. Calls during an outage do not count. "
+                    + "It applies with `on_error: dead_letter` and a `concurrency` above 1.";
+    private static final String RETRY_DELAYS =
+            "The waits before a message's retries, each from 1s to 1h; the last one repeats. By default 10s, 1m and 5m. "
+                    + "They apply where `max_attempts` does.";
+    private static final String TIMEOUT = "How long a call may take, from 1s to 5m. By default 10s.";
+
     private ConnectorBodies() {}
 
     /** A connector as it is shown. */
@@ -213,7 +221,13 @@ public final class ConnectorBodies {
             String origin,
 
             int concurrency,
-            @Nullable @Doc(CONTENT_TYPE) String contentType) {}
+            @Nullable @Doc(CONTENT_TYPE) String contentType,
+            @Doc(MAX_ATTEMPTS) int maxAttempts,
+
+            @Doc(value = RETRY_DELAYS, format = "duration-go")
+            List<String> retryDelays,
+
+            @Doc(value = TIMEOUT, format = "duration-go") String timeout) {}
 
     /** A webhook as it is written. */
     @Schema(input = true)
@@ -225,7 +239,21 @@ public final class ConnectorBodies {
             Integer concurrency,
 
             @Nullable @Doc(value = CONTENT_TYPE, examples = "application/json")
-            String contentType) {}
+            String contentType,
+
+            @Nullable @Doc(value = MAX_ATTEMPTS, minimum = 2, maximum = Definitions.MAX_ATTEMPTS)
+            Integer maxAttempts,
+
+            @Nullable
+            @Doc(
+                    value = RETRY_DELAYS,
+                    format = "duration-go",
+                    maxItems = Definitions.MAX_RETRY_DELAYS,
+                    examples = "10s")
+            List<String> retryDelays,
+
+            @Nullable @Doc(value = TIMEOUT, format = "duration-go", examples = "30s")
+            String timeout) {}
 
     /** Secrets as they are written. */
     @Schema(
@@ -258,7 +286,8 @@ public final class ConnectorBodies {
             @Nullable Cause cause,
             @Nullable @Doc("Why it is not running.") String reason,
 
-            @Nullable @Doc("Names the message or the missing records at which it stalls, if `skip` can pass them.")
+            @Nullable
+            @Doc("Names the message or the missing records at which it stalls or retries, if `skip` can pass them.")
             String blockedAt,
 
             @Nullable @Doc("The messages still to copy, when known.")
@@ -279,7 +308,7 @@ public final class ConnectorBodies {
 
             long deadLettered) {}
 
-    /** What a stalled connector is to skip. */
+    /** What a connector is to skip. */
     @Schema(input = true)
     public record ConnectorSkip(
             @Doc(value = "The status's `blocked_at`.", required = true, minLength = 1, maxLength = 255)

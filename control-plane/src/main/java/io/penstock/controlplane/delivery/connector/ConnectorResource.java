@@ -227,7 +227,7 @@ public class ConnectorResource {
     @Consumes("application/json")
     @Endpoint(
             id = "skipConnectorPosition",
-            summary = "Skip what stalls a connector",
+            summary = "Skip what holds up a connector",
             description =
                     "It leaves out the one message that cannot pass, or the records that the source has lost, and continues. "
                             + "The answer is 409 unless `position` is the status's `blocked_at`.")

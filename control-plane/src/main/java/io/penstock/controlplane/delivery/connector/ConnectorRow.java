@@ -107,7 +107,9 @@ record ConnectorRow(
     }
 
     private static String blockedAt(ResultSet row, Condition condition) throws SQLException {
-        return condition.state() == ConnectorState.STALLED && condition.cause() != Cause.STREAM
+        boolean failing = condition.state() == ConnectorState.STALLED
+                || (condition.state() == ConnectorState.RETRYING && condition.cause() != Cause.INTERNAL);
+        return failing && condition.cause() != Cause.STREAM
                 ? Fields.stripped(map(row, "positions").get(Positions.BLOCKED))
                 : null;
     }

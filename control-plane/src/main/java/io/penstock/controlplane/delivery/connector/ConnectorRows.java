@@ -220,7 +220,7 @@ public class ConnectorRows {
         ConnectorRow row = get(scope, seen.account(), seen.id());
         if (!position.equals(row.status().blockedAt())) {
             throw ProblemException.of(
-                    ErrorCode.STATE_CONFLICT, "The connector is not stalled at this position. Load its status again.");
+                    ErrorCode.STATE_CONFLICT, "The connector is not held up at this position. Load its status again.");
         }
         sql.update(
                 "update connector set positions = cast(cast(positions as jsonb) || cast(? as jsonb) as text), start_after = now() where id = ?",

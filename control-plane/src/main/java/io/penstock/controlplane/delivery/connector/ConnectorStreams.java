@@ -145,8 +145,8 @@ class ConnectorStreams {
     }
 
     /**
-     * Brings the consumer's filters and dead-letter subject up to date. A missing consumer stays missing, because only
-     * a reset may choose a new position. A dead-letter subject is never removed, because the previous runner may still
+     * Brings the consumer's filters, dead-letter subject and window up to date. A missing consumer stays missing,
+     * because only a reset may choose a new position. A dead-letter subject is never removed, because the previous runner may still
      * terminate messages. An inherited inactive threshold is removed once the stream no longer demands it.
      */
     void updateConsumer(String account, String id, Definition definition, boolean dryRun) {
@@ -159,10 +159,14 @@ class ConnectorStreams {
                     ObjectNode unfiltered = info.config()
                             .<ObjectNode>deepCopy()
                             .remove(List.of("filter_subject", "filter_subjects", "inactive_threshold", "headers_only"));
+                    ObjectNode wanted = ConnectorConsumer.config(id, definition);
                     ObjectNode config = ConfigCodec.merge(
-                            unfiltered,
-                            ConnectorConsumer.config(id, definition)
-                                    .retain("filter_subjects", "metadata", "max_deliver"));
+                            unfiltered, wanted.deepCopy().retain("filter_subjects", "metadata", "max_deliver"));
+                    if (definition.retriesEachMessage()) {
+                        config.set("max_ack_pending", wanted.get("max_ack_pending"));
+                    } else if (definition.webhook() != null && info.maxAckPending() < 0) {
+                        config.remove("max_ack_pending");
+                    }
                     if (!config.equals(info.config())) {
                         put(account, definition.stream(), config, "update", dryRun);
                     }

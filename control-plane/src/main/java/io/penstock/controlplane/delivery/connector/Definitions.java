@@ -13,10 +13,12 @@ import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorKafk
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorRabbitMq;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorTls;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorWebhookInput;
+import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.egress.WebhookUrl;
 import io.penstock.protocol.Subjects;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -28,8 +30,12 @@ final class Definitions {
     static final int MAX_FILTERS = 256;
 
     static final int MAX_CONCURRENCY = 16;
+    static final int MAX_ATTEMPTS = 100;
+    static final int MAX_RETRY_DELAYS = 32;
     static final int MIN_REQUEST_BYTES = 64 << 10;
 
+    private static final Duration MAX_RETRY_DELAY = Duration.ofHours(1);
+    private static final Duration MAX_TIMEOUT = Duration.ofMinutes(5);
     private static final int MAX_NAME_BYTES = 255;
     private static final int MAX_PREFIX_BYTES = 200;
     private static final List<String> MECHANISMS = List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
@@ -58,7 +64,7 @@ final class Definitions {
             unused("subject_prefix", form.subjectPrefix(), type);
         }
         Definition.Tls tls = tls(Objects.requireNonNullElse(form.tls(), new ConnectorTls(null, null, null)));
-        return new Definition(
+        Definition definition = new Definition(
                 type,
                 stream,
                 start,
@@ -70,6 +76,10 @@ final class Definitions {
                 applies("kafka", form.kafka(), type) ? kafka(form.kafka(), type, tls) : null,
                 applies("rabbitmq", form.rabbitmq(), type) ? rabbitMq(form.rabbitmq(), type, tls) : null,
                 applies("webhook", form.webhook(), type) ? webhook(form.webhook(), tls) : null);
+        if (definition.webhook() != null && !definition.retriesEachMessage()) {
+            refuseRetrySettings(definition.webhook());
+        }
+        return definition;
     }
 
     static WebhookUrl url(String given) {
@@ -233,6 +243,55 @@ final class Definitions {
                 contentType == null || contentType.matches("[\\w.+-]+/[\\w.+-]+( *;[ -~]+)?"),
                 "webhook.content_type",
                 "a media type such as application/json");
-        return new Definition.Webhook(url.origin(), concurrency, contentType);
+        Integer attempts = form.maxAttempts();
+        check(
+                attempts == null || (attempts >= 2 && attempts <= MAX_ATTEMPTS),
+                "webhook.max_attempts",
+                "from 2 to " + MAX_ATTEMPTS + ", because one failure cannot tell a bad message from an outage");
+        return new Definition.Webhook(
+                url.origin(),
+                concurrency,
+                contentType,
+                attempts,
+                retryDelays(form.retryDelays()),
+                Fields.stripped(form.timeout()) == null
+                        ? null
+                        : duration("webhook.timeout", form.timeout(), MAX_TIMEOUT));
+    }
+
+    /** Null stands for the default. */
+    private static List<String> retryDelays(List<String> given) {
+        if (given == null) {
+            return null;
+        }
+        check(
+                !given.isEmpty() && given.size() <= MAX_RETRY_DELAYS,
+                "webhook.retry_delays",
+                "from 1 to " + MAX_RETRY_DELAYS + " delays");
+        return given.stream()
+                .map(one -> duration("webhook.retry_delays", one, MAX_RETRY_DELAY))
+                .toList();
+    }
+
+    private static String duration(String field, String given, Duration max) {
+        Duration value;
+        try {
+            value = Durations.parse(required(field, given, MAX_NAME_BYTES));
+        } catch (IllegalArgumentException malformed) {
+            throw Fields.invalid(field, given.strip() + " is not a duration with a unit, such as 30s or 2m");
+        }
+        check(
+                value.toSeconds() >= 1 && value.compareTo(max) <= 0,
+                field,
+                "from 1s to " + Durations.format(max.toNanos()));
+        return Durations.format(value.toNanos());
+    }
+
+    /** The defaults pass, because every webhook shows them. */
+    private static void refuseRetrySettings(Definition.Webhook webhook) {
+        String reason = "it needs on_error: dead_letter and a webhook.concurrency above 1;"
+                + " any other webhook retries a message until it passes";
+        check(webhook.maxAttempts() == Definition.Webhook.DEFAULT_MAX_ATTEMPTS, "webhook.max_attempts", reason);
+        check(webhook.retryDelays().equals(Definition.Webhook.DEFAULT_RETRY_DELAYS), "webhook.retry_delays", reason);
     }
 }

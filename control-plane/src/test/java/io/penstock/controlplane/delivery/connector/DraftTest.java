@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectorapi.Definition;
 import io.penstock.support.problem.ProblemException;
 import java.io.IOException;
@@ -134,6 +135,38 @@ class DraftTest {
         assertRefused(
                 "secrets.password",
                 () -> Draft.of(stored(), JSON.valueToTree(Map.of("tls", Map.of("ca", CERTIFICATE)))));
+    }
+
+    @Test
+    void aWebhookThatRetriesEachMessageTakesAttemptsAndDelays() {
+        Settings hook = Draft.of(null, json("""
+                {name: 'n', type: 'webhook_out', stream: 'S', on_error: 'dead_letter', dead_letter_subject: 'dead',
+                 secrets: {signing_secret: 'whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA'},
+                 webhook: {url: 'https://a.test/x', concurrency: 2, max_attempts: 3, retry_delays: [' 90s', '1h'], timeout: '300s'}}""")).unsealed();
+        assertThat(Draft.of(hook, json("{name: 'm'}")).settings().definition().webhook())
+                .isEqualTo(new Definition.Webhook("https://a.test", 2, null, 3, List.of("1m30s", "1h"), "5m"));
+        Map.of(
+                        "max_attempts: 1", "max_attempts",
+                        "max_attempts: 101", "max_attempts",
+                        "retry_delays: ['10']", "retry_delays",
+                        "retry_delays: ['999ms']", "retry_delays",
+                        "retry_delays: ['61m']", "retry_delays",
+                        "retry_delays: []", "retry_delays",
+                        "timeout: '-1s'", "timeout",
+                        "timeout: '301s'", "timeout",
+                        "concurrency: 1", "max_attempts",
+                        "concurrency: 1, max_attempts: null", "retry_delays")
+                .forEach((change, field) ->
+                        assertRefused("webhook." + field, () -> Draft.of(hook, json("{webhook: {" + change + "}}"))));
+        Draft ordered = Draft.of(hook, json("{on_error: 'stall', webhook: {max_attempts: null, retry_delays: null}}"));
+        assertThat(ordered.settings().definition().webhook())
+                .isEqualTo(new Definition.Webhook("https://a.test", 2, null, 10, List.of("10s", "1m", "5m"), "5m"));
+    }
+
+    @Test
+    void aWebhookOfAnEarlierReleaseGetsTheDefaults() {
+        assertThat(ConnectorJson.MAPPER.convertValue(json("{origin: 'o', concurrency: 4}"), Definition.Webhook.class))
+                .isEqualTo(new Definition.Webhook("o", 4, null, 10, List.of("10s", "1m", "5m"), "10s"));
     }
 
     @Test

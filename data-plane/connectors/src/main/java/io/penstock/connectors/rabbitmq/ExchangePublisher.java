@@ -7,7 +7,6 @@ import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectors.spi.ConnectorContext;
 import io.penstock.connectors.spi.ConnectorException;
-import io.penstock.connectors.stream.Destination;
 import io.penstock.connectors.stream.Header;
 import io.penstock.connectors.stream.OutboundMessage;
 import io.penstock.connectors.stream.Place;
@@ -27,7 +26,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Publishes batches to an exchange, and acknowledges each message that RabbitMQ confirms without returning it. */
-final class ExchangePublisher implements Destination, AutoCloseable {
+final class ExchangePublisher implements AutoCloseable {
     private static final Duration CONFIRM_WAIT = Duration.ofSeconds(10);
 
     /** Several times what a batch can cause. The client closes the channel of a server that sends more. */
@@ -60,13 +59,12 @@ final class ExchangePublisher implements Destination, AutoCloseable {
         this.place = AmqpMapping.place(settings, settings.exchange(), settings.routingKey());
     }
 
-    @Override
-    public Place place() {
+    Place place() {
         return place;
     }
 
-    @Override
-    public void connect() {
+    /** Connects unless the channel is open. */
+    void connect() {
         if (connection != null && channel.isOpen()) {
             return;
         }
@@ -100,8 +98,8 @@ final class ExchangePublisher implements Destination, AutoCloseable {
         }
     }
 
-    @Override
-    public void send(List<OutboundMessage> messages, StreamReader reader) throws InterruptedException {
+    /** Sends the messages, or some of them, and acknowledges or rejects each that gets an answer. */
+    void send(List<OutboundMessage> messages, StreamReader reader) throws InterruptedException {
         List<OutboundMessage> batch = suspects > 0 ? messages.subList(0, 1) : messages;
         Map<OutboundMessage, String> rejections = new LinkedHashMap<>();
         try {

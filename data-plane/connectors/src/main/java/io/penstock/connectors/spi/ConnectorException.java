@@ -50,6 +50,11 @@ public final class ConnectorException extends RuntimeException {
         return new ConnectorException(Kind.STALL, category, reason, position);
     }
 
+    /** The same failure, which the tenant can end by skipping {@code skippable}. */
+    public ConnectorException at(String skippable) {
+        return new ConnectorException(kind, category, getMessage(), skippable);
+    }
+
     public static ConnectorException fenced(String reason) {
         return new ConnectorException(Kind.FENCED, Cause.INTERNAL, reason, "");
     }

@@ -21,7 +21,7 @@ final class DurableConsumer {
     private final ConnectorContext context;
     private final String path;
 
-    /** An unacknowledged message; {@code due} if the next pull gets it. */
+    /** An unacknowledged message; {@code due} if no reader has it, so that a pull gets it now or after a nak's delay. */
     record Pending(long sequence, boolean redriven, boolean due) {}
 
     DurableConsumer(BrokerClient broker, ConnectorContext context) {

@@ -21,6 +21,7 @@ public final class OutboundMessage {
     private final String headerBlock;
 
     private final MessageKey key;
+    private final long deliveries;
     private final long consumerSequence;
     private final long time;
     private final long remaining;
@@ -34,18 +35,19 @@ public final class OutboundMessage {
         ackSubject = RawHeaders.reply(delivery.getReplyTo());
         headerBlock = new String(data, 0, headerBytes, ISO_8859_1);
         payload = headerBytes == 0 ? data : Arrays.copyOfRange(data, headerBytes, data.length);
-        // An ack subject ends in <stream sequence>.<consumer sequence>.<time>.<remaining>.
-        long[] numbers = new long[4];
+        // An ack subject ends in <deliveries>.<stream sequence>.<consumer sequence>.<time>.<remaining>.
+        long[] numbers = new long[5];
         int end = ackSubject.length();
         for (int i = numbers.length - 1; i >= 0; i--) {
             int dot = ackSubject.lastIndexOf('.', end - 1);
             numbers[i] = Long.parseLong(ackSubject, dot + 1, end, 10);
             end = dot;
         }
-        key = new MessageKey(numbers[0], headerBlock.contains("\nPenstock-Redriven:") ? numbers[2] : 0);
-        consumerSequence = numbers[1];
-        time = numbers[2];
-        remaining = numbers[3];
+        key = new MessageKey(numbers[1], headerBlock.contains("\nPenstock-Redriven:") ? numbers[3] : 0);
+        deliveries = numbers[0];
+        consumerSequence = numbers[2];
+        time = numbers[3];
+        remaining = numbers[4];
     }
 
     public MessageKey key() {
@@ -56,6 +58,11 @@ public final class OutboundMessage {
     public String id() {
         // A memory stream can restart at sequence 1 under the same identity.
         return stream.identity() + "-" + key.sequence() + (stream.onDisk() ? "" : "-" + time);
+    }
+
+    /** How often the consumer has delivered the message, from 1. */
+    public long deliveries() {
+        return deliveries;
     }
 
     /** When the message was stored or redriven, in nanoseconds. */

@@ -7,6 +7,7 @@ import io.nats.client.Message;
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.Definition;
+import io.penstock.connectorapi.Positions;
 import io.penstock.connectors.spi.ConnectorContext;
 import io.penstock.connectors.spi.ConnectorException;
 import java.time.Duration;
@@ -52,6 +53,9 @@ public final class StreamReader implements AutoCloseable {
     /** Null until the take-over. */
     private SentBatch alreadySent;
 
+    /** About how many messages wait in the consumer for a retry. */
+    private long postponed;
+
     private long unsettledBytes;
     private long nextId;
     private long nextStreamCheck = System.nanoTime();
@@ -95,11 +99,37 @@ public final class StreamReader implements AutoCloseable {
         unsettled.clear();
         unsettledBytes = 0;
         held.clear();
+        if (context.definition().webhook() != null) {
+            // Under its earlier settings, a webhook may have postponed messages.
+            requestRedelivery(consumer.pending());
+        }
         Set<MessageKey> arrived = collectPending();
         new TreeMap<>(held)
                 .forEach(
                         (key, subject) -> send(new Ack(subject, arrived.contains(key) ? ACK : "-NAK".getBytes(UTF_8))));
         awaitAcks();
+    }
+
+    /**
+     * Takes over without regard to order, so that retries keep their delays. It asks at once only for what an earlier
+     * reader held, and for the message that the tenant skips.
+     */
+    public void takeOverInAnyOrder() throws InterruptedException {
+        alreadySent = SentBatch.NONE;
+        JsonNode info = consumer.info();
+        lastConsumerSequence = info.at("/delivered/consumer_seq").asLong();
+        postponed = info.path("num_ack_pending").asLong();
+        String skipped = context.progress().positions().get(Positions.SKIP) + "-";
+        requestRedelivery(consumer.pending().stream()
+                .filter(pending ->
+                        !pending.due() || skipped.startsWith(stream.identity() + "-" + pending.sequence() + "-"))
+                .toList());
+    }
+
+    private void requestRedelivery(List<DurableConsumer.Pending> messages) {
+        messages.stream()
+                .filter(pending -> !pending.redriven())
+                .forEach(pending -> consumer.requestRedelivery(pending.sequence()));
     }
 
     /** Fills {@link #held}, and returns those of its messages that were sent already. */
@@ -136,9 +166,7 @@ public final class StreamReader implements AutoCloseable {
                     }
                 }
             } else {
-                missing.stream()
-                        .filter(pending -> !pending.redriven())
-                        .forEach(pending -> consumer.requestRedelivery(pending.sequence()));
+                requestRedelivery(missing);
                 context.stop().await(firstPass ? Duration.ofMillis(50) : TAKE_OVER_POLL);
                 firstPass = false;
             }
@@ -172,12 +200,17 @@ public final class StreamReader implements AutoCloseable {
                 unsettled.put(message.key(), message);
                 unsettledBytes += message.size();
                 fresh.add(message);
+                if (postponed > 0 && message.deliveries() > 1) {
+                    postponed--;
+                }
             }
         }
-        if (fresh.isEmpty() && undelivered > 0) {
-            reportLag(consumer.info());
+        if (unsettled.isEmpty() && (undelivered > 0 || postponed > 0)) {
+            JsonNode info = consumer.info();
+            reportLag(info);
+            postponed = Math.min(postponed, info.path("num_ack_pending").asLong());
         } else {
-            context.progress().lag(undelivered + unsettled.size());
+            context.progress().lag(undelivered + unsettled.size() + postponed);
         }
         if (undelivered == 0 && unsettled.isEmpty() && System.nanoTime() - nextStreamCheck >= 0) {
             checkStream().requireNoSuccessor();
@@ -203,6 +236,20 @@ public final class StreamReader implements AutoCloseable {
     /** Sends acknowledgements. {@link #awaitAcks} waits for the broker's replies. */
     public void ack(Collection<OutboundMessage> messages) {
         messages.forEach(message -> settle(message, ACK));
+    }
+
+    /** Gives a message back to the consumer, which delivers it again after {@code delay}. */
+    public void postpone(OutboundMessage message, Duration delay) {
+        // An in-progress ack after the nak would replace the delay.
+        synchronized (held) {
+            held.remove(message.key());
+        }
+        settle(message, ("-NAK {\"delay\":" + delay.toNanos() + "}").getBytes(UTF_8));
+        postponed++;
+    }
+
+    public boolean hasPostponed() {
+        return postponed > 0;
     }
 
     /** Acknowledges the unsettled messages that would loop if they went to {@code destination}, and returns the others. */
@@ -240,7 +287,8 @@ public final class StreamReader implements AutoCloseable {
         }
     }
 
-    private void skip(OutboundMessage message) {
+    /** Leaves a message out, and counts it as skipped. */
+    public void skip(OutboundMessage message) {
         settle(message, ACK);
         context.progress().skipped(1);
     }
@@ -343,7 +391,9 @@ public final class StreamReader implements AutoCloseable {
         try {
             while (!context.stop().await(interval)) {
                 try {
-                    held.values().forEach(subject -> broker.send(subject, "+WPI"));
+                    synchronized (held) {
+                        held.values().forEach(subject -> broker.send(subject, "+WPI"));
+                    }
                     reportLag(consumer.info());
                 } catch (ConnectorException unavailable) {
                     // The connector's thread meets the same failure and reports it.

@@ -26,6 +26,11 @@ record Answer(int status, String retryAfter) {
         return status == 400 || status == 415;
     }
 
+    /** Whether the endpoint asks for fewer requests, which says nothing about the message. */
+    boolean isBusy() {
+        return status == 429 || status == 503;
+    }
+
     /** What to check if the endpoint gives this answer to every message. */
     String advice() {
         return status == 400 ? "the signing secret and webhook.content_type" : "webhook.content_type";

@@ -37,7 +37,9 @@ import java.util.stream.Stream;
 
 /** Posts signed requests to an address that the network guard has checked. It keeps connections and follows no redirect. */
 final class Endpoint implements AutoCloseable {
-    private static final Duration MAX_REQUEST_TIME = Duration.ofSeconds(10);
+    /** For a connection, for the rest of a response after its status, and for a connection test. */
+    static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
     private static final int MAX_ADDRESSES = 3;
     private static final int MAX_RESPONSE_BYTES = 64 << 10;
     private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
@@ -98,7 +100,7 @@ final class Endpoint implements AutoCloseable {
                         .onSuccess(connection -> connection.close())
                         .toCompletionStage()
                         .toCompletableFuture()
-                        .get(MAX_REQUEST_TIME.toMillis(), TimeUnit.MILLISECONDS);
+                        .get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
                 address = candidate;
                 return;
             } catch (ExecutionException | TimeoutException e) {
@@ -109,7 +111,7 @@ final class Endpoint implements AutoCloseable {
     }
 
     /** Completes with the response's status, or exceptionally if none comes in time. */
-    CompletableFuture<Answer> post(String id, List<Header> headers, byte[] body) {
+    CompletableFuture<Answer> post(String id, List<Header> headers, byte[] body, Duration timeout) {
         RequestOptions options = options(address)
                 .setMethod(HttpMethod.POST)
                 .setURI(url.pathAndQuery())
@@ -124,22 +126,26 @@ final class Endpoint implements AutoCloseable {
         CompletableFuture<Answer> answer = new CompletableFuture<>();
         // On the event loop, a response cannot end before its handlers are set.
         VERTX.runOnContext(_ -> client.request(options)
-                .onSuccess(request -> exchange(request, body, answer))
+                .onSuccess(request -> exchange(request, body, timeout, answer))
                 .onFailure(answer::completeExceptionally));
         return answer;
     }
 
-    private static void exchange(HttpClientRequest request, byte[] body, CompletableFuture<Answer> answer) {
-        long timer = VERTX.setTimer(MAX_REQUEST_TIME.toMillis(), _ -> {
+    private static void exchange(
+            HttpClientRequest request, byte[] body, Duration timeout, CompletableFuture<Answer> answer) {
+        long timer = VERTX.setTimer(timeout.toMillis(), _ -> {
             answer.completeExceptionally(ConnectorException.retry(
-                    Cause.UNREACHABLE, "The endpoint did not answer within " + MAX_REQUEST_TIME.toSeconds() + " s."));
+                    Cause.UNREACHABLE, "The endpoint did not answer within " + timeout.toSeconds() + " s."));
             request.connection().close();
         });
         request.send(Buffer.buffer(body))
                 .compose(response -> {
                     discardBody(response);
                     answer.complete(new Answer(response.statusCode(), response.getHeader("Retry-After")));
-                    return response.end();
+                    VERTX.cancelTimer(timer);
+                    long rest = VERTX.setTimer(
+                            MAX_WAIT.toMillis(), _ -> request.connection().close());
+                    return response.end().onComplete(_ -> VERTX.cancelTimer(rest));
                 })
                 .onFailure(answer::completeExceptionally)
                 .onComplete(_ -> VERTX.cancelTimer(timer));
@@ -169,7 +175,7 @@ final class Endpoint implements AutoCloseable {
                 .setHost(url.literal().map(InetAddress::getHostAddress).orElse(url.host()))
                 .setPort(url.port())
                 .setSsl(url.tls())
-                .setConnectTimeout(2 * MAX_REQUEST_TIME.toMillis());
+                .setConnectTimeout(2 * MAX_WAIT.toMillis());
     }
 
     @Override

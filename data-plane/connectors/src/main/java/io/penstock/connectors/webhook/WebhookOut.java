@@ -6,7 +6,7 @@ import io.penstock.connectors.spi.ConnectorContext;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Remote;
 import io.penstock.connectors.stream.Header;
-import io.penstock.connectors.stream.OutboundLoop;
+import io.penstock.connectors.stream.StreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
@@ -14,15 +14,11 @@ import java.util.concurrent.ExecutionException;
 
 /** Posts each message of the stream to an HTTP endpoint at least once. */
 public final class WebhookOut implements Connector {
-    private static final int BATCH_PER_CONNECTION = 16;
-
     @Override
     public void run(ConnectorContext context) throws InterruptedException {
-        try (Endpoint endpoint = new Endpoint(context.remote())) {
-            OutboundLoop.run(
-                    context,
-                    new WebhookSender(context, endpoint),
-                    BATCH_PER_CONNECTION * context.definition().webhook().concurrency());
+        try (Endpoint endpoint = new Endpoint(context.remote());
+                StreamReader reader = StreamReader.open(context)) {
+            new WebhookSender(context, endpoint, reader).run();
         }
     }
 
@@ -34,7 +30,7 @@ public final class WebhookOut implements Connector {
     public void test(Remote remote) throws InterruptedException {
         try (Endpoint endpoint = new Endpoint(remote)) {
             endpoint.locate();
-            Answer answer = postTest(endpoint, WebhookSender.defaultContentType(remote.definition()), "");
+            Answer answer = postTest(endpoint, RequestHeaders.defaultContentType(remote.definition()), "");
             if (answer.status() == 400) {
                 answer = postTest(endpoint, Header.of(Header.CONTENT_TYPE, "application/json"), "{}");
             }
@@ -55,7 +51,8 @@ public final class WebhookOut implements Connector {
     private static Answer postTest(Endpoint endpoint, Header contentType, String body)
             throws InterruptedException, ExecutionException {
         List<Header> headers = List.of(Header.of("Penstock-Test", "true"), contentType);
-        return endpoint.post("test-" + UUID.randomUUID(), headers, body.getBytes(StandardCharsets.UTF_8))
+        return endpoint.post(
+                        "test-" + UUID.randomUUID(), headers, body.getBytes(StandardCharsets.UTF_8), Endpoint.MAX_WAIT)
                 .get();
     }
 }

@@ -17,6 +17,9 @@ public final class TestingProgress implements Progress {
     /** Runs on the connector's thread, so that a test can hold it up. */
     public volatile Runnable afterCopy = () -> {};
 
+    /** Also runs on the connector's thread. */
+    public volatile Runnable afterFailure = () -> {};
+
     private volatile Map<String, String> positions = Map.of();
 
     @Override
@@ -50,6 +53,7 @@ public final class TestingProgress implements Progress {
     @Override
     public void failing(ConnectorException failure) {
         this.failure = failure;
+        afterFailure.run();
     }
 
     @Override

@@ -57,6 +57,9 @@ public final class TestingNats {
     public Definition.OnError onError = Definition.OnError.STALL;
     public long maxPayload = 1 << 20;
 
+    /** Runs after each acknowledgement of any kind. */
+    public Runnable afterAck = () -> {};
+
     private final Deque<Message> stored = new ArrayDeque<>();
     private final Deque<Message> inbox = new ArrayDeque<>();
     private int sequence;
@@ -161,6 +164,7 @@ public final class TestingNats {
         } else if (subject.startsWith("$JS.ACK.")) {
             acks.add((subject.split("\\.", -1)[5] + " " + body).strip());
             inbox.add(reply(reply, ""));
+            afterAck.run();
         } else if (!pubAcks.isEmpty()) {
             inbox.add(reply(reply, pubAcks.remove()));
         }

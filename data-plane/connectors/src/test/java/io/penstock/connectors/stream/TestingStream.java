@@ -66,7 +66,7 @@ public final class TestingStream implements AutoCloseable {
     private final Connection plain;
     private final Connection raw;
     private final BrokerClient api;
-    private final StopSignal stop = new StopSignal();
+    private volatile StopSignal stop = new StopSignal();
     private final List<Thread> threads = new ArrayList<>();
 
     public TestingStream(ServerProcess broker) throws Exception {
@@ -162,9 +162,25 @@ public final class TestingStream implements AutoCloseable {
 
     /** Runs a connector until this stream closes, and starts it again after a failure. */
     public void run(Connector connector, Remote remote) throws InterruptedException {
-        ConnectorContext context = context(remote);
+        start(connector, context(remote));
+    }
+
+    /** Stops the connector in an orderly way, and runs it with these settings on the same consumer. */
+    public void restart(Connector connector, Remote remote) {
+        finishConnectors();
+        stop = new StopSignal();
+        start(connector, new ConnectorContext(name, 0, Instant.EPOCH, remote, raw, progress, stop));
+    }
+
+    /** Unlike {@link #stopConnectors}, lets them finish what they have begun. */
+    public void finishConnectors() {
+        stop.request();
+        await(() -> threads.stream().noneMatch(Thread::isAlive));
+    }
+
+    private void start(Connector connector, ConnectorContext context) {
         threads.add(Thread.ofPlatform().daemon().start(() -> {
-            while (!stop.isRequested()) {
+            while (!context.stop().isRequested()) {
                 try {
                     connector.run(context);
                 } catch (Exception e) {

@@ -14,9 +14,8 @@ import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
-import io.penstock.connectors.spi.ConnectorContext;
+import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Remote;
-import io.penstock.connectors.stream.StreamReader;
 import io.penstock.connectors.stream.TestingCertificate;
 import io.penstock.connectors.stream.TestingStream;
 import io.penstock.egress.WebhookSignature;
@@ -48,6 +47,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Tag("connectors")
 class WebhookOutTest {
@@ -67,6 +68,9 @@ class WebhookOutTest {
     private String tlsKey;
     private String contentType;
     private String secondSecret;
+    private Integer maxAttempts;
+    private List<String> retryDelays;
+    private String timeout = "5m";
 
     private record Request(String uri, Headers headers, String body) {}
 
@@ -89,18 +93,98 @@ class WebhookOutTest {
     }
 
     @Test
-    void passesOnThePauseThatTheEndpointAsksFor() throws Exception {
-        status = _ -> 429;
+    void aFailingAndAHangingJobHoldUpNoOther() throws Exception {
+        retryEach(3, "1s");
+        status = body -> body.equals("11") ? 500 : body.equals("12") ? released.join() : 204;
+        publish(1_002);
+        run(16);
+        await(() -> stream.progress.copied.get() == 1_000 && stream.progress.deadLettered.get() == 1);
+        var letter = stream.message(stream.deadLetters(), 1);
+        assertThat(letter.getData()).asString(UTF_8).isEqualTo("11");
+        assertThat(letter.getHeaders().getFirst("Penstock-Dead-Detail"))
+                .isEqualTo("3 attempts failed. The endpoint answered 500.");
+        released.complete(204);
+        stream.awaitDrained();
+        assertThat(calls("11")).isGreaterThanOrEqualTo(3);
+        assertThat(bodies())
+                .filteredOn(body -> !body.equals("11"))
+                .hasSize(1_001)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void waitingRetriesFillNoWindowAndKeepTheirDelayAcrossARestart() throws Exception {
+        retryEach(3, "1h");
+        status = body -> Integer.parseInt(body) % 2 == 0 ? 500 : 204;
+        publish(2_100);
+        run(16);
+        await(() -> requests.size() == 2_100 && stream.progress.lag == 1_050);
+        restart(16);
+        stream.publish("a", "2101");
+        await(() -> stream.progress.copied.get() == 1_051 && stream.progress.lag == 1_050);
+        assertThat(bodies()).hasSize(2_101);
+    }
+
+    @Test
+    void anOutageMakesNoDeadLetterEvenAcrossARestart() throws Exception {
+        retryEach(2, "1s");
+        status = body -> body.equals("good") ? 204 : 500;
+        stream.publish("a", "good");
+        publish(20);
+        run(16);
+        await(() -> calls("1") >= 3);
+        restart(16);
+        long before = calls("1");
+        await(() -> calls("1") >= before + 2);
+        status = _ -> 204;
+        stream.awaitDrained();
+        assertThat(stream.progress.copied).hasValue(21);
+        assertThat(stream.count(stream.deadLetters())).isZero();
+    }
+
+    @Test
+    void aLoneBadJobWaitsForItsDelayAndCanBeSkipped() throws Exception {
+        retryEach(2, "1h");
+        status = _ -> 500;
         publish(1);
-        ConnectorContext context = stream.context(remote("http://peer.test", 1));
-        try (Endpoint endpoint = new Endpoint(context.remote());
-                StreamReader reader = StreamReader.open(context)) {
-            WebhookSender sender = new WebhookSender(context, endpoint);
-            sender.connect();
-            var messages = reader.pull(1, Duration.ofMinutes(1));
-            assertThatThrownBy(() -> sender.send(messages, reader)).hasMessageContaining("429");
-            assertThat(sender.retryAfter()).hasSeconds(1);
-        }
+        run(16);
+        ConnectorException failure = stream.awaitFailure(Cause.DESTINATION);
+        // An idle connector reports again after each empty pull.
+        stream.progress.failure = null;
+        assertThat(stream.awaitFailure(Cause.DESTINATION).position()).isEqualTo(failure.position());
+        assertThat(requests).hasSize(1);
+
+        stream.finishConnectors();
+        stream.skip(failure);
+        restart(16);
+        assertThat(stream.message(stream.deadLetters(), 1).getHeaders().getFirst("Penstock-Dead-Detail"))
+                .isEqualTo("Skipped. The endpoint answered 500.");
+        assertThat(requests).hasSize(2);
+    }
+
+    @Test
+    void aChangeToOneCallAtATimeDoesNotWaitForDelays() throws Exception {
+        retryEach(2, "1h");
+        status = _ -> 500;
+        publish(3);
+        run(16);
+        await(() -> requests.size() == 3);
+        stream.finishConnectors();
+        requests.clear();
+        status = _ -> 204;
+        stream.publish("a", "4");
+        restart(1);
+        stream.awaitDrained();
+        assertThat(bodies()).containsExactly("1", "2", "3", "4");
+    }
+
+    @Test
+    void aCallPastTheTimeOutFails() throws Exception {
+        timeout = "1s";
+        status = _ -> released.join();
+        publish(1);
+        run(1);
+        assertThat(stream.awaitFailure(Cause.UNREACHABLE)).hasMessage("The endpoint did not answer within 1 s.");
     }
 
     @Test
@@ -142,8 +226,11 @@ class WebhookOutTest {
         await(() -> stream.progress.lag == 0);
     }
 
-    @Test
-    void anEndpointSlowerThanAckWaitGetsNoRepeatsAndNoMoreThanItsConcurrency() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void anEndpointSlowerThanAckWaitGetsNoRepeatsAndNoMoreThanItsConcurrency(Definition.OnError onError)
+            throws Exception {
+        stream.onError = onError;
         stream.ackWait = Duration.ofSeconds(1);
         status = _ -> released.join();
         publish(6);
@@ -223,7 +310,7 @@ class WebhookOutTest {
             plain.setSoTimeout(60_000);
             endpoint.locate();
             plain.accept().close();
-            CompletableFuture<Answer> answer = endpoint.post("id", List.of(), new byte[0]);
+            CompletableFuture<Answer> answer = endpoint.post("id", List.of(), new byte[0], Endpoint.MAX_WAIT);
             try (Socket peer = plain.accept()) {
                 assertThat(peer.getInputStream().read()).isEqualTo('P');
                 peer.getOutputStream()
@@ -352,7 +439,7 @@ class WebhookOutTest {
         return stream.remote(
                 ConnectorType.WEBHOOK_OUT,
                 null,
-                new Definition.Webhook(origin, concurrency, contentType),
+                new Definition.Webhook(origin, concurrency, contentType, maxAttempts, retryDelays, timeout),
                 new ConnectorSecrets(
                         null,
                         tlsKey,
@@ -364,6 +451,20 @@ class WebhookOutTest {
 
     private void run(int concurrency) throws InterruptedException {
         stream.run(new WebhookOut(), remote("http://peer.test", concurrency));
+    }
+
+    private void restart(int concurrency) {
+        stream.restart(new WebhookOut(), remote("http://peer.test", concurrency));
+    }
+
+    private void retryEach(int attempts, String delay) {
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        maxAttempts = attempts;
+        retryDelays = List.of(delay);
+    }
+
+    private long calls(String body) {
+        return bodies().stream().filter(body::equals).count();
     }
 
     private void publish(int count) throws InterruptedException {

@@ -10,7 +10,7 @@ import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
-import io.penstock.connectors.spi.ConnectorContext;
+import io.penstock.connectorapi.Positions;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Remote;
 import io.penstock.connectors.stream.StreamReader;
@@ -29,11 +29,11 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,13 +50,7 @@ class WebhookSenderTest {
     private final Queue<Integer> statuses = new ConcurrentLinkedQueue<>();
     private HttpServer server;
     private String contentType;
-    private WebhookSender sender;
-
-    @AutoClose
-    private Endpoint endpoint;
-
-    @AutoClose
-    private StreamReader reader;
+    private int concurrency = 1;
 
     private record Request(String line, Headers headers, String body) {}
 
@@ -68,7 +62,7 @@ class WebhookSenderTest {
                     exchange.getRequestMethod() + " " + exchange.getRequestURI(),
                     exchange.getRequestHeaders(),
                     new String(exchange.getRequestBody().readAllBytes(), UTF_8)));
-            exchange.getResponseHeaders().add("Retry-After", "7");
+            exchange.getResponseHeaders().add("Retry-After", "70");
             exchange.getResponseHeaders().add("Location", "/elsewhere");
             exchange.sendResponseHeaders(Objects.requireNonNullElse(statuses.poll(), 204), -1);
             exchange.close();
@@ -89,7 +83,7 @@ class WebhookSenderTest {
         Base64.Encoder base64 = Base64.getEncoder();
         return nats.remote(
                 ConnectorType.WEBHOOK_OUT,
-                new Definition.Webhook("http://" + host(), 1, contentType),
+                new Definition.Webhook("http://" + host(), concurrency, contentType),
                 new ConnectorSecrets(
                         null,
                         null,
@@ -99,16 +93,19 @@ class WebhookSenderTest {
                         "whsec_" + base64.encodeToString(SECOND_KEY)));
     }
 
-    /** Sends what is stored, and one more message for each status. */
+    /** Stores a message for each status, and runs until these are settled or one holds up the others. */
     private void send(List<Integer> answers) throws InterruptedException {
         answers.forEach(_ -> nats.store("a", "x"));
         statuses.addAll(answers);
-        ConnectorContext context = nats.context(remote());
-        endpoint = new Endpoint(context.remote());
-        reader = StreamReader.open(context);
-        sender = new WebhookSender(context, endpoint);
-        sender.connect();
-        sender.send(reader.pull(100, Duration.ZERO), reader);
+        nats.afterAck = () -> {
+            if (nats.acks.size() >= answers.size()) {
+                nats.stop.request();
+            }
+        };
+        if (concurrency == 1) {
+            nats.progress.afterFailure = nats.stop::request;
+        }
+        new WebhookOut().run(nats.context(remote()));
     }
 
     private static String signature(byte[] key, String text) throws GeneralSecurityException {
@@ -119,7 +116,14 @@ class WebhookSenderTest {
 
     @Test
     void signsWithBothSecretsAndPrefixesThePublishersHeaders() throws Exception {
-        nats.store("a.50%", "body", "Authorization: forged", "webhook-id: forged", "City: Köln", "content-type: a/b");
+        nats.store(
+                "a.50%",
+                "body",
+                "traceparent: 00-ab-cd-01",
+                "Authorization: forged",
+                "webhook-id: forged",
+                "City: Köln",
+                "content-type: a/b");
         send(List.of());
         Request request = requests.getFirst();
         Headers headers = request.headers();
@@ -129,6 +133,8 @@ class WebhookSenderTest {
         assertThat(id).endsWith("-1");
         Map.of(
                         "Host", host(),
+                        "traceparent", "00-ab-cd-01",
+                        "Penstock-Header-traceparent", "00-ab-cd-01",
                         "Authorization", "Bearer token",
                         "Content-Type", "a/b",
                         "webhook-id", id,
@@ -152,26 +158,65 @@ class WebhookSenderTest {
 
     @ParameterizedTest
     @CsvSource({
-        "307, RETRY, DESTINATION, 7",
-        "401, RETRY, LOGIN, 7",
-        "403, RETRY, PERMISSION, 7",
-        "404, RETRY, NOT_FOUND, 7",
-        "410, RETRY, NOT_FOUND, 7",
-        "429, RETRY, DESTINATION, 7",
-        "500, RETRY, DESTINATION, 7",
-        "400, STALL, MESSAGE, 0",
-        "422, STALL, MESSAGE, 0"
+        "307, RETRY, DESTINATION",
+        "401, RETRY, LOGIN",
+        "403, RETRY, PERMISSION",
+        "404, RETRY, NOT_FOUND",
+        "410, RETRY, NOT_FOUND",
+        "429, RETRY, DESTINATION",
+        "500, RETRY, DESTINATION",
+        "400, STALL, MESSAGE",
+        "422, STALL, MESSAGE"
     })
-    void laterMessagesWaitBehindAFailure(int status, ConnectorException.Kind kind, Cause cause, long pause)
-            throws Exception {
-        assertThatThrownBy(() -> send(List.of(204, status, 204)))
-                .extracting("kind", "category")
-                .containsExactly(kind, cause);
+    void laterMessagesWaitBehindAFailure(int status, ConnectorException.Kind kind, Cause cause) throws Exception {
+        send(List.of(204, status, 204));
+        assertThat(nats.progress.failure)
+                .extracting("kind", "category", "position")
+                .containsExactly(kind, cause, requests.getLast().headers().getFirst("Penstock-Id"));
         assertThat(requests).hasSize(2);
         assertThat(nats.acks).containsExactly("1");
-        assertThat(sender.retryAfter()).hasSeconds(pause);
-        sender.connect();
-        assertThat(sender.retryAfter()).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STALL, 2", "DEAD_LETTER, 2 +TERM Skipped. The endpoint answered 500."})
+    void aMessageThatIsRetriedCanBeSkipped(Definition.OnError onError, String ack) throws Exception {
+        nats.onError = onError;
+        try (StreamReader reader = StreamReader.open(nats.context())) {
+            nats.store("a", "x");
+            String first = reader.pull(1, Duration.ZERO).getFirst().id();
+            nats.progress.savePositions(Map.of(Positions.SKIP, first.replaceFirst("1$", "2")));
+        }
+        nats.answers.put("CONSUMER.INFO", "{'delivered':{'consumer_seq':1}," + TestingNats.CONSUMER.substring(1));
+        send(List.of(500, 204));
+        assertThat(nats.acks).containsExactly(ack, "3");
+    }
+
+    @Test
+    void aFailedMessageWaitsInTheConsumerAsLongAsTheEndpointAsks() throws Exception {
+        nats.onError = Definition.OnError.DEAD_LETTER;
+        concurrency = 2;
+        send(List.of(500, 204, 204));
+        assertThat(nats.acks)
+                .hasSize(3)
+                .filteredOn(ack -> ack.endsWith(" -NAK {\"delay\":70000000000}"))
+                .hasSize(1);
+        assertThat(nats.progress.copied).hasValue(2);
+    }
+
+    /** The endpoint asks for 70 s. A sender that pauses reports its failure once more, and is then stopped. */
+    @ParameterizedTest
+    @CsvSource({"429, 2", "503, 2", "500, 11"})
+    void aBusyOrFailingEndpointIsSparedTheBacklog(int status, int mostCalls) throws Exception {
+        nats.onError = Definition.OnError.DEAD_LETTER;
+        concurrency = 2;
+        AtomicInteger reports = new AtomicInteger();
+        nats.progress.afterFailure = () -> {
+            if (reports.incrementAndGet() > nats.acks.size()) {
+                nats.stop.request();
+            }
+        };
+        send(Collections.nCopies(40, status));
+        assertThat(requests).hasSizeBetween(mostCalls - 1, mostCalls);
     }
 
     @ParameterizedTest
@@ -185,11 +230,12 @@ class WebhookSenderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {400, 415})
-    void anAnswerThatMayBeAboutTheSettingsStallsAfterTenInARow(int status) {
+    void anAnswerThatMayBeAboutTheSettingsStallsAfterTenInARow(int status) throws Exception {
         nats.onError = Definition.OnError.DEAD_LETTER;
         List<Integer> answers = new ArrayList<>(List.of(status, 204));
         answers.addAll(Collections.nCopies(11, status));
-        assertThatThrownBy(() -> send(answers))
+        send(answers);
+        assertThat(nats.progress.failure)
                 .hasMessageContaining("to message 13 too")
                 .hasFieldOrPropertyWithValue("kind", ConnectorException.Kind.STALL);
         assertThat(nats.progress.deadLettered).hasValue(11);
