@@ -14,7 +14,11 @@ public enum StatusFigure {
     /** Comes from the stream's info. */
     FAILOVER_AGE_NANOS(null),
     DEAD_LETTERS("/dead_letters/stored"),
-    DEAD_LETTERS_WAITING("/dead_letters/waiting");
+    DEAD_LETTERS_WAITING("/dead_letters/waiting"),
+    PUBLISH_TO_ACK_MICROS("/publish_to_ack/sum_micros");
+
+    /** With a bucket's index, the key of its count. Empty buckets are left out. */
+    private static final String BUCKET = "ACKED_";
 
     private final String pointer;
 
@@ -30,6 +34,12 @@ public enum StatusFigure {
                 figures.put(figure.name(), status.at(figure.pointer).asLong());
             }
         }
+        JsonNode counts = status.at("/publish_to_ack/counts");
+        for (int i = 0; i < counts.size(); i++) {
+            if (counts.path(i).asLong() > 0) {
+                figures.put(BUCKET + i, counts.path(i).asLong());
+            }
+        }
         return Map.copyOf(figures);
     }
 
@@ -37,6 +47,11 @@ public enum StatusFigure {
         Map<String, Long> figures = new HashMap<>(of(stream.status()));
         stream.info().failoverAge().ifPresent(age -> figures.put(FAILOVER_AGE_NANOS.name(), age.toNanos()));
         return Map.copyOf(figures);
+    }
+
+    /** A bucket of the times from publish to ack, in counters that have {@link #PUBLISH_TO_ACK_MICROS}. */
+    public static long ackedIn(int bucket, Counters counters) {
+        return counters.figures().getOrDefault(BUCKET + bucket, 0L);
     }
 
     /** Null when the broker did not report it. */

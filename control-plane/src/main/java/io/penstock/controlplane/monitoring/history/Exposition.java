@@ -8,10 +8,13 @@ import io.penstock.controlplane.activity.sample.Snapshot;
 import io.penstock.controlplane.activity.sample.Snapshots;
 import io.penstock.controlplane.activity.sample.StatusFigure;
 import io.penstock.controlplane.activity.sample.StreamSummary;
+import io.penstock.protocol.jetstream.ConsumerStatus.PublishToAck;
 import io.prometheus.metrics.config.EscapingScheme;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +22,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,7 @@ final class Exposition {
 
     private final Map<String, GaugeSnapshot.Builder> gauges = new HashMap<>();
     private final Map<String, CounterSnapshot.Builder> counters = new HashMap<>();
+    private final List<HistogramSnapshot.HistogramDataPointSnapshot> publishToAck = new ArrayList<>();
     private final int rowsOfAccount;
     private final boolean withStreams;
     private final boolean withConsumers;
@@ -198,7 +203,23 @@ final class Exposition {
                         labels,
                         counted.redeliveries());
             }
+            publishToAck(labels, counted);
         }
+    }
+
+    private void publishToAck(Labels labels, Counters counted) {
+        Long micros = StatusFigure.PUBLISH_TO_ACK_MICROS.in(counted);
+        if (micros == null) {
+            return;
+        }
+        ClassicHistogramBuckets.Builder buckets = ClassicHistogramBuckets.builder();
+        int bounds = PublishToAck.BOUNDS.size();
+        for (int i = 0; i < bounds; i++) {
+            buckets.bucket(Snapshots.seconds(PublishToAck.BOUNDS.get(i)), StatusFigure.ackedIn(i, counted));
+        }
+        buckets.bucket(Double.POSITIVE_INFINITY, StatusFigure.ackedIn(bounds, counted));
+        publishToAck.add(new HistogramSnapshot.HistogramDataPointSnapshot(
+                buckets.build(), (double) micros / 1e6, labels, null, 0));
     }
 
     private static int level(Health health) {
@@ -232,6 +253,13 @@ final class Exposition {
         MetricSnapshots.Builder all = MetricSnapshots.builder();
         gauges.values().forEach(gauge -> all.metricSnapshot(gauge.build()));
         counters.values().forEach(counter -> all.metricSnapshot(counter.build()));
+        if (!publishToAck.isEmpty()) {
+            HistogramSnapshot.Builder histogram = HistogramSnapshot.builder()
+                    .name(PREFIX + "consumer_publish_to_ack_seconds")
+                    .help("Time from storing a message to its acknowledgement, under the present leader.");
+            publishToAck.forEach(histogram::dataPoint);
+            all.metricSnapshot(histogram.build());
+        }
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try {
             new OpenMetricsTextFormatWriter(false, false).write(out, all.build(), EscapingScheme.UNDERSCORE_ESCAPING);

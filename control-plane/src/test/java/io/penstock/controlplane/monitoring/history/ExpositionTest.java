@@ -118,6 +118,28 @@ class ExpositionTest {
                 .contains("consumer_health " + level + ".0");
     }
 
+    @Test
+    void givesTheTimeFromPublishToAckAsAHistogramWhereTheNodeCountsIt() {
+        String timed = "{'publish_to_ack':{'counts':[2,0,3,0,0,0,0,0,0,0,0,0,0,1],'sum_micros':30000250000}}";
+        sample = Infos.sample(
+                START,
+                List.of(),
+                stream("S", "{}", consumer("c", "{}", timed, 0), consumer("old", "{}", "{'acks':1}", 0)));
+        assertThat(text(new Exposition(1, true, true), 0)
+                        .lines()
+                        .filter(line -> line.startsWith("penstock_consumer_publish_to_ack_seconds"))
+                        .map(line -> line.replaceAll(".*_seconds_|account.*stream=\"S\",?", "")))
+                .hasSize(16)
+                .contains(
+                        "bucket{le=\"0.01\"} 2",
+                        "bucket{le=\"0.05\"} 2",
+                        "bucket{le=\"0.1\"} 5",
+                        "bucket{le=\"21600.0\"} 5",
+                        "bucket{le=\"+Inf\"} 6",
+                        "count{} 6",
+                        "sum{} 30000.25");
+    }
+
     private String text(Exposition exposition, int secondsLater) {
         StoredSample stored =
                 new StoredSample(Snapshots.between(sample, Optional.empty()), START, START.plusSeconds(60));

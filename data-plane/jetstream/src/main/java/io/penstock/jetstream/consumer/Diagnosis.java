@@ -67,6 +67,7 @@ record Diagnosis(
                 counted.redeliveries(),
                 GoTime.instant(counts.since(live)),
                 counted.latency(),
+                counted.publishToAck(),
                 letters,
                 hasLetters ? consumer.deadLetters().redriveStatus() : null,
                 progress.features().keyToken() > 0 ? acks.order().busiest() : null,

@@ -75,6 +75,33 @@ class ConsumerStatusTest {
     }
 
     @Test
+    void timesAMessageFromItsPublishAcrossRetriesAndOnlyOnce() {
+        worker.put("");
+        List<Message> messages = worker.fetch(3);
+        node.loop.advance(2 * SECOND);
+        worker.answer("+ACK", messages.get(0), messages.get(0));
+        worker.answer("-NAK", messages.get(1));
+        worker.answer("+TERM", messages.get(2));
+        node.loop.advance(20 * SECOND);
+        worker.answer("+ACK", worker.fetch(1).getFirst());
+        JsonNode times = worker.status().get("publish_to_ack");
+        assertThat(times.get("counts")).hasToString("[0,0,0,0,0,0,1,0,1,0,0,0,0,0]");
+        assertThat(times.get("sum_micros").asLong()).isBetween(24_000_000L, 25_000_000L);
+    }
+
+    @Test
+    void takesNoTimeFromAHandMadeOrForgedAck() {
+        worker.put("");
+        worker.fetch(2);
+        node.send("$JS.ACK.S.c.1.1.1.1.0", null, "+ACK");
+        node.send("$JS.ACK.S.c.1.2.2.1000000000000.0", null, "+ACK");
+        node.loop.advance(SECOND);
+        JsonNode status = worker.status();
+        assertThat(status.get("acks").asLong()).isEqualTo(1);
+        assertThat(status.at("/publish_to_ack/counts").valueStream()).allMatch(count -> count.asLong() == 0);
+    }
+
+    @Test
     void timesALateAckFromTheDeliveryThatItAnswers() {
         worker.put("\"ack_wait\":" + 2 * SECOND);
         Message first = worker.fetch(1).getFirst();

@@ -256,7 +256,7 @@ class JetStreamPagesTest {
     private static ConsumerStatus consumer(String stall, long timed, ConsumerStatus.DeadLetters dead) {
         ConsumerStatus.Latency latency = new ConsumerStatus.Latency(timed, SECOND / 2, 3 * SECOND / 2, 9 * SECOND);
         return new ConsumerStatus(
-                "S", "C", stall, "", 21, 22, 23, 24, Instant.EPOCH, latency, dead, null, null, List.of(), "");
+                "S", "C", stall, "", 21, 22, 23, 24, Instant.EPOCH, latency, null, dead, null, null, List.of(), "");
     }
 
     /** Without the labels of the stream and the consumer. */

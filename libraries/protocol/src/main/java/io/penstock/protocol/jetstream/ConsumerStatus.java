@@ -2,8 +2,10 @@ package io.penstock.protocol.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The answer to {@code CONSUMER.STATUS}, which only Penstock has. Durations are nanoseconds.
@@ -25,6 +27,7 @@ public record ConsumerStatus(
         @JsonProperty("redeliveries") long redeliveries,
         @JsonProperty("counted_since") Instant countedSince,
         @JsonProperty("ack_latency") Latency ackLatency,
+        @JsonProperty("publish_to_ack") PublishToAck publishToAck,
         @JsonProperty("dead_letters") DeadLetters deadLetters,
         @JsonProperty("redrive") RedriveStatus redrive,
         @JsonProperty("keys") List<Key> keys,
@@ -37,6 +40,22 @@ public record ConsumerStatus(
             @JsonProperty("p50") long p50,
             @JsonProperty("p99") long p99,
             @JsonProperty("max") long max) {}
+
+    /**
+     * The times from storing a message to its acknowledgement.
+     *
+     * @param counts one for each of {@link #BOUNDS}, of the times up to it and above the bound before; then one of the rest
+     * @param sumMicros the sum of all times, in microseconds
+     */
+    public record PublishToAck(
+            @JsonProperty("counts") List<Long> counts,
+            @JsonProperty("sum_micros") long sumMicros) {
+        /** Nodes and the control plane of different releases must agree on these. */
+        public static final List<Duration> BOUNDS = LongStream.of(
+                        10, 50, 100, 250, 500, 1_000, 2_500, 10_000, 30_000, 120_000, 600_000, 3_600_000, 21_600_000)
+                .mapToObj(Duration::ofMillis)
+                .toList();
+    }
 
     /**
      * @param stream the one that takes the subject, or null

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer.ack;
 
 import io.penstock.protocol.jetstream.ConsumerStatus;
+import java.time.Duration;
 import java.util.Arrays;
 
 /**
@@ -9,14 +10,23 @@ import java.util.Arrays;
  */
 public final class AckCounts {
     /** The heap of one, with its place in a map. */
-    public static final int BYTES = 240;
+    public static final int BYTES = 384;
 
     /** The first bucket ends at 2^17 ns, 131 µs; the last begins at about 9 minutes. */
     private static final int FIRST_BITS = 17;
 
     private static final int BUCKETS = 24;
 
+    private static final long[] AGE_BOUNDS = ConsumerStatus.PublishToAck.BOUNDS.stream()
+            .mapToLong(Duration::toNanos)
+            .toArray();
+
     private final int[] buckets = new int[BUCKETS];
+    private final long[] ages = new long[AGE_BOUNDS.length + 1];
+
+    /** A long would overflow after a million messages that each waited three hours. */
+    private double ageNanos;
+
     private long acks;
     private long naks;
     private long terms;
@@ -36,6 +46,19 @@ public final class AckCounts {
         }
         timed++;
         longest = Math.max(longest, nanos);
+    }
+
+    /** Notes the time from a publish to its acknowledgement, unless it is negative. */
+    void aged(long nanos) {
+        if (nanos < 0) {
+            return;
+        }
+        int bucket = 0;
+        while (bucket < AGE_BOUNDS.length && nanos > AGE_BOUNDS[bucket]) {
+            bucket++;
+        }
+        ages[bucket]++;
+        ageNanos += (double) nanos;
     }
 
     void naked() {
@@ -68,6 +91,10 @@ public final class AckCounts {
 
     public ConsumerStatus.Latency latency() {
         return new ConsumerStatus.Latency(timed, quantile(0.5), quantile(0.99), longest);
+    }
+
+    public ConsumerStatus.PublishToAck publishToAck() {
+        return new ConsumerStatus.PublishToAck(Arrays.stream(ages).boxed().toList(), Math.round(ageNanos / 1_000));
     }
 
     /** Interpolated within its bucket, so it is off by less than a factor of two. */

@@ -153,7 +153,7 @@ public final class AckProcessor {
             ackAcrossRedrive(entry, ack);
         }
         if (positive) {
-            ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence(), ack.deliveries(), now);
+            ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence(), ack, now);
         } else if (entry != null) {
             switch (body.kind()) {
                 case NAK -> nak(entry, ack, body.delayNanos(), State.NAKED);
@@ -177,10 +177,11 @@ public final class AckProcessor {
         }
     }
 
-    private void ack(PendingSet.Entry entry, long sequence, long delivery, long now) {
+    private void ack(PendingSet.Entry entry, long sequence, AckSubject ack, long now) {
         if (entry != null) {
             long taken = Math.max(0, now - deliveredAt(entry));
-            counts().took(taken + AckDeadlines.overrun(progress.live(), entry, delivery));
+            counts().took(taken + AckDeadlines.overrun(progress.live(), entry, ack.deliveries()));
+            counts().aged(times.ageOf(ack, now));
             AckSampler.report(context, progress.live(), entry, taken);
         }
         if (isCumulative(sequence)) {

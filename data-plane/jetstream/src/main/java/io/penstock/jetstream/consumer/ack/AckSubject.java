@@ -9,6 +9,7 @@ import io.penstock.protocol.text.Digits;
  * sequence>.<consumer sequence>.<time>.<pending>}, or with domain and account hash before the stream.
  *
  * @param timeAt where the time begins in the subject
+ * @param time the message time that the subject shows, in nanoseconds; negative when it is no number
  */
 public record AckSubject(
         String stream,
@@ -18,7 +19,8 @@ public record AckSubject(
         long consumerSequence,
         boolean longForm,
         String subject,
-        int timeAt) {
+        int timeAt,
+        long time) {
     private static final int SHORT_TOKENS = 9;
     private static final int LONG_TOKENS = 11;
 
@@ -60,7 +62,16 @@ public record AckSubject(
                 consumerSequence,
                 tokens >= LONG_TOKENS,
                 subject,
-                consumerSequenceEnd + 1);
+                consumerSequenceEnd + 1,
+                parseTime(subject, consumerSequenceEnd + 1));
+    }
+
+    private static long parseTime(String subject, int at) {
+        try {
+            return Long.parseLong(subject, at, subject.indexOf('.', at), 10);
+        } catch (NumberFormatException e) {
+            return Long.MIN_VALUE;
+        }
     }
 
     /** The message's key in the consumer's pending set. A redriven message is known by the time that it shows. */
@@ -68,13 +79,9 @@ public record AckSubject(
         if (consumer.deadLetters() == null) {
             return streamSequence;
         }
-        try {
-            long key = RedrivenMessage.FIRST_KEY + Long.parseLong(subject, timeAt, subject.indexOf('.', timeAt), 10);
-            RedrivenMessage message = consumer.redriven(key);
-            return message != null && message.sequence() == streamSequence ? key : streamSequence;
-        } catch (NumberFormatException e) {
-            return streamSequence;
-        }
+        long key = RedrivenMessage.FIRST_KEY + time;
+        RedrivenMessage message = consumer.redriven(key);
+        return message != null && message.sequence() == streamSequence ? key : streamSequence;
     }
 
     /** Whether a program built the subject from a sequence, with a placeholder for the time. */
@@ -84,10 +91,6 @@ public record AckSubject(
 
     /** Whether the subject shows this message time. */
     public boolean hasTime(long nanos) {
-        try {
-            return Long.parseLong(subject, timeAt, subject.indexOf('.', timeAt), 10) == nanos;
-        } catch (NumberFormatException e) {
-            return false;
-        }
+        return time == nanos;
     }
 }

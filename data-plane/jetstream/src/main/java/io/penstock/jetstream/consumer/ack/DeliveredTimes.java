@@ -11,10 +11,17 @@ import io.penstock.storage.StorageException;
  * subject. That message was in an earlier stream of this name, or is behind a leaf link. It keeps the times of pending messages, so that a check needs no read. Owned by the loop.
  */
 final class DeliveredTimes {
+    private static final long CLOCK_READ_NANOS = 1_000_000_000L;
+
     private final ConsumerContext context;
 
     /** Rows of a stream sequence and its message's time; null until there is one. */
     private LongTable times;
+
+    /** The time of day less the steady clock, so that an ack reads no second clock. */
+    private long clockOffset;
+
+    private long offsetValidUntil = Long.MIN_VALUE;
 
     DeliveredTimes(ConsumerContext context) {
         this.context = context;
@@ -68,6 +75,22 @@ final class DeliveredTimes {
         } catch (StorageException e) {
             return strict;
         }
+    }
+
+    /**
+     * How long ago the message of an ack that is not foreign was stored; negative when the ack does not show it.
+     *
+     * @param now by the steady clock
+     */
+    long ageOf(AckSubject ack, long now) {
+        if (ack.time() < 0 || ack.isHandMade()) {
+            return -1;
+        }
+        if (now >= offsetValidUntil) {
+            clockOffset = context.loop().now() - context.loop().steady();
+            offsetValidUntil = now + CLOCK_READ_NANOS;
+        }
+        return Math.max(0, now + clockOffset - ack.time());
     }
 
     long memoryBytes() {
