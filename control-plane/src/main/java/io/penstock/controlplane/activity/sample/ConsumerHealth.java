@@ -7,6 +7,7 @@ import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /** The rules for a consumer's health. Pure. */
 public final class ConsumerHealth {
@@ -19,6 +20,8 @@ public final class ConsumerHealth {
     /** A worker that catches up has no pull waiting between two batches, so it counts as present for this long. */
     private static final Duration BETWEEN_BATCHES = Duration.ofSeconds(10);
 
+    private static final int FEW_BESIDE_AN_IMPORT = 100;
+
     private ConsumerHealth() {}
 
     public static Health of(ConsumerSample consumer, Instant now) {
@@ -26,10 +29,8 @@ public final class ConsumerHealth {
             return new Health(State.HELD, "standby", "Standby");
         }
         ConsumerInfo info = consumer.info();
-        boolean behind = isBehind(consumer);
-        boolean acking = BrokerTimes.of(info.lastAck())
-                .filter(last -> last.plus(patience(info)).isAfter(now))
-                .isPresent();
+        boolean behind = isBehind(consumer) && !worksOffAnImport(consumer, now);
+        boolean acking = isAcking(info, now);
         State blocked = behind && !acking ? State.FAULT : State.WATCH;
         String stall = stallReason(consumer);
         String reason = "nobody_pulling".equals(stall) && isBetweenBatches(info, now) ? "" : stall;
@@ -61,6 +62,34 @@ public final class ConsumerHealth {
     public static boolean isBehind(ConsumerSample consumer) {
         return consumer.lag()
                 .filter(lag -> lag.compareTo(patience(consumer.info())) >= 0)
+                .isPresent();
+    }
+
+    /**
+     * Whether the backlog is that of one key, which advances while the others are served. While workers are free, it may be that
+     * of all the keys that the status names. Such a lag is what a key limit is for.
+     */
+    public static boolean worksOffAnImport(ConsumerSample consumer, Instant now) {
+        ConsumerInfo info = consumer.info();
+        String stall = stallReason(consumer);
+        boolean moving = stall.isEmpty() || ("nobody_pulling".equals(stall) && isBetweenBatches(info, now));
+        if (!moving
+                || !isAcking(info, now)
+                || !ConsumerMetadata.asFields(info.config()).has(ConsumerMetadata.KEY_LIMIT)) {
+            return false;
+        }
+        List<BusyKey> keys = BusyKey.of(consumer);
+        long imported = keys.stream()
+                .limit(info.numWaiting() > 0 ? keys.size() : 1)
+                .filter(key -> key.running() > 0)
+                .mapToLong(BusyKey::waiting)
+                .sum();
+        return info.numPending() - imported < Math.min(imported, FEW_BESIDE_AN_IMPORT);
+    }
+
+    private static boolean isAcking(ConsumerInfo info, Instant now) {
+        return BrokerTimes.of(info.lastAck())
+                .filter(last -> last.plus(patience(info)).isAfter(now))
                 .isPresent();
     }
 

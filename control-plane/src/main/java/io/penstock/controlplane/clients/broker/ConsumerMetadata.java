@@ -19,7 +19,7 @@ public final class ConsumerMetadata {
     public static final String HOLD = "hold";
     public static final String NAK_DELAY = "nak_delay";
     private static final String KEY_TOKEN = "key_token";
-    private static final String KEY_LIMIT = "key_limit";
+    public static final String KEY_LIMIT = "key_limit";
     private static final String RATE = "rate";
     static final String PREFIX = "penstock.";
     static final List<String> FIELDS = List.of(DEAD_LETTER_SUBJECT, KEY_TOKEN, KEY_LIMIT, HOLD, NAK_DELAY, RATE);

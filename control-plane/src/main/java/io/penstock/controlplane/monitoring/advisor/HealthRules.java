@@ -11,6 +11,8 @@ import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Turns the health that lists show into findings. It runs after the rules that know a cause, and adds nothing to theirs. Pure. */
 final class HealthRules {
@@ -103,19 +105,40 @@ final class HealthRules {
         boolean troubled = health.state().needsLook();
         boolean lasting = trends.lasts(
                 new Trends.Counter("troubled", target, consumer.info().created()), troubled, thresholds.outageAfter());
+        Optional<StarvingKey> starving =
+                StarvingKey.of(consumer).filter(_ -> consumer.info().isDurable());
+        boolean starvedLong = trends.lasts(
+                new Trends.Counter(
+                        "starving", target, starving.map(one -> one.key().name())),
+                starving.isPresent(),
+                thresholds.outageAfter());
         if ("dead_letter_refused".equals(health.reason()) || verdicts.has(FindingKind.ABANDONED_CONSUMER, target)) {
             return;
         }
         // An ephemeral consumer is often a replay, whose messages are old on purpose.
         boolean durable = consumer.info().isDurable();
-        boolean behind = troubled && durable && ConsumerHealth.isBehind(consumer);
+        boolean behind = troubled
+                && durable
+                && ConsumerHealth.isBehind(consumer)
+                && !ConsumerHealth.worksOffAnImport(consumer, facts.now());
         // Workers may pause between pulls, so only a blocked consumer is reported at once.
         boolean blocked = "ack_window_full".equals(health.reason()) || "keys_blocked".equals(health.reason());
         String summary = health.message() + "." + waited(consumer);
         String advice = ConsumerHealth.neverAcknowledges(consumer)
                 ? ConsumerRules.ACKNOWLEDGE
                 : "The consumer's page shows its workers and pending messages. Pause a consumer that is idle on purpose.";
-        if (durable && health.state() == Health.State.FAULT) {
+        boolean stuck = durable && health.state() == Health.State.FAULT;
+        if (starving.isPresent() && (blocked || starvedLong) && !ConsumerHealth.neverAcknowledges(consumer)) {
+            found(
+                    stuck ? FindingKind.CONSUMER_STUCK : FindingKind.CONSUMER_BEHIND,
+                    stuck ? Severity.CRITICAL : behind || starvedLong ? Severity.WARNING : Severity.INFO,
+                    target,
+                    stuck ? "The consumer is stuck behind one key" : "One key holds up the others",
+                    starving.get().summary(),
+                    Stream.concat(lag(consumer).stream(), starving.get().evidence().stream())
+                            .toList(),
+                    starving.get().advice());
+        } else if (stuck) {
             found(
                     FindingKind.CONSUMER_STUCK,
                     Severity.CRITICAL,

@@ -8,7 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.connectorapi.ConnectorState;
+import io.penstock.controlplane.activity.sample.ConsumerHealth;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
+import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.Snapshots;
 import io.penstock.controlplane.activity.sample.StreamHealth;
@@ -221,6 +223,102 @@ class ProblemsTest {
         assertThat(check(using(
                         "tiers:{R3:{storage:1000,streams:1,limits:{max_storage:2000,max_streams:1}}}", reserving)))
                 .containsExactly("critical streams_full account", "info storage_full account");
+    }
+
+    @Test
+    void aFairQueueWithOneImportIsSteady() {
+        String slow = "ack_latency:{count:9,p99:5000000000}," + keys("{key:'acme',waiting:200000,running:3}");
+        for (int minute = 0; minute < 4; minute++) {
+            var spare = fair(60, "num_pending:200002,num_ack_pending:4,num_waiting:16", slow);
+            var busy = fair(60, "name:'busy',num_pending:200002,num_ack_pending:4", slow);
+            var quick = fair(
+                    60,
+                    "name:'quick',num_pending:200040,num_ack_pending:4",
+                    slow + ",ack_latency:{count:9,p99:100000000}");
+            assertThat(check(account(minute * 60L, stream("", "", spare, busy, quick))))
+                    .isEmpty();
+            assertThat(ConsumerHealth.of(spare, START).state()).isEqualTo(Health.State.STEADY);
+        }
+    }
+
+    @Test
+    void aFairQueueIsBehindWhenOthersWaitTooOrTheImportStands() {
+        var others = fair(60, "num_pending:205000,num_ack_pending:20", keys("{key:'acme',waiting:200000,running:3}"));
+        var failing = fair(
+                60,
+                "name:'D',num_pending:200000,num_ack_pending:100,num_waiting:9",
+                keys("{key:'acme',waiting:200000,retrying:100}"));
+        assertThat(check(account(0, stream("", "", others, failing))))
+                .containsExactly("warning consumer_behind C", "warning consumer_behind D");
+        assertThat(finding().title()).isEqualTo("The consumer is behind");
+    }
+
+    @Test
+    void namesTheKeyThatFillsTheWaitingBound() {
+        String blocked = "stall_reason:'keys_blocked',";
+        String status = blocked + keys("{key:'acme',waiting:249000,running:3},{key:'zoe',waiting:1000}");
+        var one = fair(1, "num_pending:300000", status);
+        assertThat(check(account(0, stream("", "", one)))).containsExactly("info consumer_behind C");
+        assertThat(check(account(120, stream("", "", one)))).containsExactly("warning consumer_behind C");
+        assertThat(finding().summary()).startsWith("The key “acme” has 249,000 messages waiting");
+        assertThat(finding().advice()).startsWith("Raise key_limit");
+        assertThat(check(account(3600, stream("", "", fair(60, "", status)))))
+                .containsExactly("critical consumer_stuck C");
+        assertThat(finding().summary()).contains("“acme”");
+        var even = fair(1, "", blocked + keys("{key:'acme',waiting:125000},{key:'zoe',waiting:125000}"));
+        check(account(3660, stream("", "", even)));
+        assertThat(finding().summary()).doesNotContain("acme");
+    }
+
+    @Test
+    void namesTheKeyThatFillsTheAckWindow() {
+        String full = "stall_reason:'ack_window_full',"
+                + keys("{key:'zoe',waiting:900,running:1},{key:'acme',waiting:5,running:500,retrying:100}");
+        check(account(0, stream("", "", fair(1, "num_pending:905,num_ack_pending:1000", full))));
+        assertThat(finding().summary()).startsWith("The key “acme” has 600 of the 1,000 unacknowledged");
+        check(account(60, stream("", "", fair(1, "num_pending:905,num_ack_pending:1200", full))));
+        assertThat(finding().summary()).doesNotContain("acme");
+    }
+
+    @Test
+    void namesTheKeyThatKeepsHoldingTheWorkers() {
+        String info = "num_pending:5400,num_ack_pending:20";
+        var acme = fair(1, info, keys("{key:'acme',waiting:5000,running:19}"));
+        var zoe = fair(1, info, keys("{key:'zoe',waiting:5000,running:19}"));
+        assertThat(check(account(0, stream("", "", zoe)))).isEmpty();
+        assertThat(check(account(120, stream("", "", acme)))).isEmpty();
+        assertThat(check(account(240, stream("", "", acme)))).containsExactly("warning consumer_behind C");
+        assertThat(finding().summary())
+                .startsWith("The key “acme” has 19 of the 20")
+                .endsWith("400 more wait for a turn.");
+        assertThat(finding().advice()).startsWith("Lower key_limit to 10 or less");
+    }
+
+    @Test
+    void showsAKeyAsShortPrintableText() {
+        String key = "%s$1<b>\\u0000\\u202e" + "😀".repeat(500);
+        check(account(
+                0,
+                stream("", "", fair(1, "", "stall_reason:'keys_blocked'," + keys("{key:'" + key + "',waiting:9}")))));
+        assertThat(finding().summary()).startsWith("The key “%s$1<b>\uFFFD\uFFFD" + "😀".repeat(55) + "…” has 9");
+    }
+
+    private static String keys(String keys) {
+        return "keys:[" + keys + "]";
+    }
+
+    /** A consumer with a key limit, whose last ack came at the start. */
+    private static ConsumerSample fair(long minutes, String info, String status) {
+        return behind(
+                minutes,
+                "ack_floor:{last_active:'2030-01-10T00:00:00Z'},"
+                        + "config:{metadata:{'penstock.key_token':'2','penstock.key_limit':'3'}}"
+                        + (info.isEmpty() ? "" : "," + info),
+                status);
+    }
+
+    private Finding finding() {
+        return review.entries().getFirst().finding();
     }
 
     private static Sample using(String usage, StreamSample... streams) {
