@@ -88,13 +88,9 @@ record Diagnosis(
         if (context.pauseRemaining(config) > 0) {
             return new Stall("paused", "paused until " + GoTime.format(config.pauseUntil()));
         }
-        if (delivery.room().windowFull() && live.pending().queued() == 0) {
-            int window = context.ackWindow(config);
-            return new Stall(
-                    "ack_window_full",
-                    count(live.ackPending(), "message") + " not acknowledged, and "
-                            + (window < config.maxAckPending() ? "the account's " : "") + "max_ack_pending is "
-                            + window);
+        if (delivery.room().windowFull()
+                && (live.pending().queued() == 0 || delivery.room().workersFull())) {
+            return new Stall("ack_window_full", fullWindow(live));
         }
         if (deliverable > 0 && delivery.waitsForRate()) {
             return new Stall(
@@ -133,6 +129,17 @@ record Diagnosis(
                     "filter_matches_nothing", "no subject of stream " + context.streamName() + " matches " + filter);
         }
         return new Stall("", "");
+    }
+
+    private String fullWindow(ConsumerState live) {
+        int window = context.ackWindow(live.config());
+        String full = count(live.ackPending(), "message") + " not acknowledged, and "
+                + (window < live.config().maxAckPending() ? "the account's " : "") + "max_ack_pending is " + window;
+        Room.Bound bound = delivery.room().retryBound();
+        return bound == Room.Bound.NONE
+                ? full
+                : full + "; " + delivery.room().retrying() + " of them wait for a retry, and no more can"
+                        + cause(bound);
     }
 
     private static String cause(Room.Bound bound) {

@@ -12,6 +12,7 @@ import io.penstock.jetstream.TestingSimNode.Message;
 import io.penstock.jetstream.TestingWorker;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.consumer.delivery.Room;
+import io.penstock.jetstream.state.consumer.PendingSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -119,19 +120,97 @@ class KeyTurnsTest {
         assertThat(worker.answerAll("+ACK")).containsExactly("a4");
     }
 
+    private void publishKeys(int count) {
+        for (int i = 1; i <= count; i++) {
+            node.send("s.k" + i, null, "k" + i);
+            if (i % 1_000 == 0 || i == count) {
+                node.loop.runAll();
+            }
+        }
+    }
+
+    /** Naks for an hour until nothing comes any more; returns how many messages came. */
+    private int failAll() {
+        int failed = 0;
+        for (int more = 1; more > 0; failed += more) {
+            more = worker.answerAll("-NAK 1h").size();
+        }
+        return failed;
+    }
+
     @Test
-    void oneKeysRetriesLeaveMostOfTheWindowToOthers() {
-        declare(1, "'max_ack_pending':50,");
-        publishMany("a", 100);
-        for (int i = 0; i < 60; i++) {
+    void keysWhoseJobsAllFailStopAtAHundredAndHoldUpNoOther() {
+        declare(10, "");
+        "abcdefghijkl".chars().forEach(key -> publishMany(Character.toString(key), 150));
+        assertThat(failAll()).isEqualTo(1_200);
+
+        publish("z1");
+        assertThat(worker.answerAll("+ACK")).containsExactly("z1");
+        assertThat(worker.status().path("stall_reason").asText()).isNotEqualTo("ack_window_full");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void manyKeysWithOneFailingJobHoldUpNoOtherAlsoUnderANewLeader(int limit) {
+        declare(limit, "");
+        publishKeys(1_500);
+        assertThat(failAll()).isEqualTo(1_500);
+
+        publish("y1");
+        assertThat(worker.answerAll("+ACK")).containsExactly("y1");
+        node.crash();
+        publish("z1");
+        assertThat(worker.answerAll("+ACK")).containsExactly("z1");
+    }
+
+    @Test
+    void dueRetriesKeepToTheWindowAndTakeTurnsWithANewKey() {
+        declare(0, "'max_ack_pending':5,");
+        publishKeys(30);
+        for (int i = 0; i < 6; i++) {
+            assertThat(worker.answerAll("-NAK 1s")).hasSize(5);
+        }
+        publish("z1");
+        node.loop.advance(2 * SECOND);
+
+        assertThat(payloads(worker.fetch(99))).hasSize(5).contains("z1");
+        assertThat(worker.status().path("stall_reason").asText()).isEqualTo("ack_window_full");
+    }
+
+    @Test
+    void retriesFillTheWindowAtTheirBound() {
+        declare(1_000, "'max_ack_pending':20000,");
+        for (int key = 0; key < PendingSet.MOST_RETRYING / 1_000; key++) {
+            publishMany("k" + key, 1_000);
             worker.answerAll("-NAK 1h");
         }
-        assertThat(worker.info().path("num_ack_pending").asInt()).isEqualTo(5);
-        publish("b1");
-        assertThat(worker.answerAll("+ACK")).containsExactly("b1");
+        publish("z1");
+        assertThat(worker.fetch(1)).isEmpty();
+        assertThat(worker.status().path("stall_detail").asText()).contains("100000 of them wait for a retry");
 
-        declare(1, "'max_ack_pending':60,");
-        assertThat(worker.answerAll("+ACK")).containsExactly("a6");
+        node.api("STREAM.MSG.DELETE.S", "{\"seq\":1}");
+        assertThat(worker.answerAll("+ACK")).containsExactly("z1");
+    }
+
+    @Test
+    void retriesFillTheWindowWellShortOfTheAccountsMemory() {
+        declare(0, "'max_ack_pending':20,");
+        publishKeys(30);
+        failAll();
+        publish("z1");
+        MemoryLedger.Share memory = node.stream("S").account().shared().memory();
+        long others = node.options.memoryBudget() / 10 * 6;
+        memory.charge(others);
+
+        Inbox inbox = node.inbox();
+        node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox.subject, "1");
+        node.loop.runAll();
+        assertThat(inbox.messages).isEmpty();
+        assertThat(worker.status().get("stall_detail").asText()).endsWith("its share of the server's memory");
+
+        memory.charge(-others);
+        node.loop.advance(2 * SECOND);
+        assertThat(payloads(inbox.messages)).containsExactly("z1");
     }
 
     @Test

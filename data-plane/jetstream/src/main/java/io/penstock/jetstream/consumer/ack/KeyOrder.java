@@ -75,6 +75,8 @@ public final class KeyOrder {
 
     private long lastLaneId;
     private long keyBytes;
+    private int running;
+    private int retrying;
 
     /** @param isReturned whether a message was naked or has timed out */
     KeyOrder(ConsumerContext context, ProgressWriter progress, Predicate<PendingSet.Entry> isReturned) {
@@ -82,17 +84,27 @@ public final class KeyOrder {
         this.context = context;
         this.progress = progress;
         this.features = progress.features();
-        this.rules = KeyRules.of(context, progress.live());
+        this.rules = KeyRules.of(features);
         this.turns = new Turns(rules);
     }
 
     /** Whether the consumer still has the settings that this order was built for. */
     boolean isCurrent() {
-        return rules.fit(context, progress.live());
+        return rules.fit(progress.features());
     }
 
     public boolean hasKeys() {
         return rules.token() > 0;
+    }
+
+    /** How many of the messages with a known key are with workers. */
+    public int running() {
+        return running;
+    }
+
+    /** How many of them were naked or have timed out. */
+    public int retrying() {
+        return retrying;
     }
 
     /** Reads the keys of pending messages that are not known yet; answers whether the allowance sufficed. */
@@ -196,6 +208,7 @@ public final class KeyOrder {
             lane.waiting.add(sequence);
         } else {
             lane.running++;
+            running++;
         }
         if (lane.waiting.size() == CROWDED) {
             crowded.add(lane);
@@ -225,6 +238,8 @@ public final class KeyOrder {
         if (!lane.returned.contains(sequence)) {
             lane.returned.add(sequence);
             lane.running--;
+            running--;
+            retrying++;
             changed(lane);
         } else if (!progress.live().pending().get(sequence).queued()) {
             postponed(sequence);
@@ -254,8 +269,9 @@ public final class KeyOrder {
         unkeyed.remove(sequence);
         Lane lane = laneOf(sequence);
         if (lane != null) {
-            lane.remove(sequence);
+            takeOut(lane, sequence);
             lane.running++;
+            running++;
             turns.leave(lane);
             changed(lane);
         }
@@ -269,7 +285,7 @@ public final class KeyOrder {
             return;
         }
         laneIds.removeKey(sequence);
-        lane.remove(sequence);
+        takeOut(lane, sequence);
         changed(lane);
         if (lane.isEmpty()) {
             lanes.remove(lane.key);
@@ -279,6 +295,17 @@ public final class KeyOrder {
             if (served.size() > MOST_SERVED) {
                 forgetServed();
             }
+        }
+    }
+
+    /** Takes a message out of whichever state it has. */
+    private void takeOut(Lane lane, long sequence) {
+        lane.due.remove(sequence);
+        if (lane.returned.remove(sequence)) {
+            retrying--;
+        } else if (!lane.waiting.remove(sequence)) {
+            lane.running--;
+            running--;
         }
     }
 

@@ -42,14 +42,6 @@ final class Lane {
         return running < rules.mostRunning() && returned.size() < rules.mostRetries();
     }
 
-    /** Takes a message out of whichever state it has. */
-    void remove(long sequence) {
-        due.remove(sequence);
-        if (!waiting.remove(sequence) && !returned.remove(sequence)) {
-            running--;
-        }
-    }
-
     boolean isEmpty() {
         return running == 0 && waiting.size() == 0 && returned.size() == 0;
     }

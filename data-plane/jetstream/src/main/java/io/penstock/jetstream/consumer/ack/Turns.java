@@ -4,7 +4,7 @@ import java.util.LinkedHashSet;
 
 /**
  * The lanes that have a message to go, in the order of their turns. Lanes with a retry have a queue of their own, because
- * only retries may go while max_ack_pending is reached. Owned by the loop.
+ * only retries may go while the pending set must not grow. Owned by the loop.
  */
 final class Turns {
     private final KeyRules rules;

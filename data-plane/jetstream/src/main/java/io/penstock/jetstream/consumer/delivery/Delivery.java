@@ -66,7 +66,7 @@ public final class Delivery {
         this.outlet = new Outlet(context.account(), progress, wake);
         this.moved = new MovedJobs(context, progress, acks);
         this.alarm = new Alarm(context.loop(), wake);
-        this.room = new Room(context, progress, alarm);
+        this.room = new Room(context, progress, acks, alarm);
         this.search = new KeySearch(context.store(), progress, acks, cursor, undelivered, moved, room);
         this.rate = new DeliveryRate(context, progress);
         this.lookBack =
@@ -217,6 +217,9 @@ public final class Delivery {
             return false;
         }
         boolean stalled = room.stalled();
+        if (stalled && room.workersFull()) {
+            return false;
+        }
         if (order != null && (stalled || lookBack != null || !search.takesTurn(order, allowance))) {
             again = acks.nextInTurn(order, stalled, allowance);
         }

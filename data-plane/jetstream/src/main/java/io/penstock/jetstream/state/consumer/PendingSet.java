@@ -12,6 +12,9 @@ import io.penstock.protocol.binary.ByteWriter;
  * {@link RedrivenMessage Redriven messages} come behind all others.
  */
 public final class PendingSet {
+    /** With a key token, so many messages may wait for a retry without counting towards max_ack_pending. */
+    public static final int MOST_RETRYING = 100_000;
+
     private static final int SEQUENCE = 0;
     private static final int CONSUMER_SEQUENCE = 1;
     private static final int PREVIOUS = 2;

@@ -46,9 +46,10 @@ public record Replacement(int oldId, long next, SequenceBitmap unfinished) {
         return new Replacement(old.id(), next, unfinished);
     }
 
-    /** Waiting messages come on top, because the finished messages of other keys lie behind them. */
+    /** Waiting messages and the retries of keys come on top, because the finished messages of other keys lie behind them. */
     private static int mostListed(ConsumerState old) {
-        return MOST_UNFINISHED + old.pending().waiting();
+        int retries = old.features().keyToken() > 0 ? PendingSet.MOST_RETRYING : 0;
+        return MOST_UNFINISHED + retries + old.pending().waiting();
     }
 
     private static boolean movesStart(ConsumerConfig now, ConsumerConfig next) {
