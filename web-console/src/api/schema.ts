@@ -11410,7 +11410,7 @@ export interface components {
             is_compatible: boolean;
             /** @description The reasons, each with the version and the path. */
             messages: string[];
-            /** @description The keywords that have no effect. Left out if there are none, and in lists. */
+            /** @description Always left out, because the keywords of every draft are checked. */
             warnings?: string[];
         };
         RegistryConfig: {
@@ -11496,7 +11496,7 @@ export interface components {
              */
             ts: number;
             deleted: boolean;
-            /** @description The keywords that have no effect. Left out if there are none, and in lists. */
+            /** @description Always left out, because the keywords of every draft are checked. */
             warnings?: string[];
         };
         RegistryVersions: components["schemas"]["RegistryVersion"][];

@@ -16,7 +16,7 @@ import { Listing } from '../ui/Listing';
 import { PageHead } from '../ui/Page';
 import { Note } from '../ui/states';
 import { checkSchema, type SchemaFormat, type SchemaInput, type SchemaVersion, useRegister, useVersion } from './api';
-import { SchemaDiff, SchemaWarnings } from './parts';
+import { SchemaDiff } from './parts';
 import { ReferenceFields } from './ReferenceFields';
 import { excerpt, FORMATS, guessFormat, laidOut, readVersion, withReferences } from './schema-text';
 import { SettingsButton } from './SettingsButton';
@@ -139,7 +139,6 @@ function Register({ account, latest }: { account: string; latest?: SchemaVersion
               ) : check.data ? (
                 <Incompatible reasons={check.data.messages} />
               ) : null}
-              <SchemaWarnings warnings={check.data?.warnings} />
             </div>
             <Button type="submit" look="primary" blocked={denied ?? blocked}>
               {latest ? 'Register version' : 'Register schema'}

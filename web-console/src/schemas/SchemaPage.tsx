@@ -13,7 +13,7 @@ import { PageHead, Section } from '../ui/Page';
 import { PayloadCode } from '../ui/PayloadCode';
 import { type SchemaVersion, useMatchingSchemas, useVersion, useVersions } from './api';
 import { DeleteSchemaDialog } from './DeleteSchemaDialog';
-import { BoundStreams, SchemaDiff, SchemaWarnings } from './parts';
+import { BoundStreams, SchemaDiff } from './parts';
 import { FORMATS, laidOut, withReferences } from './schema-text';
 import { SchemaLink } from './SchemaLink';
 import { SchemaTerraform } from './SchemaTerraform';
@@ -106,7 +106,6 @@ function Detail({ account, name, versions }: { account: string; name: string; ve
       <Listing query={shown} what={`version ${version}`}>
         {(found) => (
           <>
-            <SchemaWarnings warnings={found.warnings} />
             {compare ? <Changes account={account} from={compare} to={found} /> : null}
             <VersionText version={found} />
           </>

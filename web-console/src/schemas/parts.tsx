@@ -5,24 +5,10 @@ import { useHere } from '../frame/here';
 import { useDebounced } from '../lib/use-debounced';
 import { Code } from '../ui/Code';
 import { Field } from '../ui/Field';
-import { Note } from '../ui/states';
 import { TrimmedInput } from '../ui/TrimmedInput';
 import { useMatchingSchemas } from './api';
 
 const MAX_DIFF_CHARACTERS = 65_536;
-
-export function SchemaWarnings({ warnings }: { warnings: readonly string[] | undefined }) {
-  if (!warnings?.length) return null;
-  return (
-    <Note tone="watch" role="status" title="Parts of this schema are not checked">
-      <ul className="break stack">
-        {warnings.map((warning) => (
-          <li key={warning}>{warning}</li>
-        ))}
-      </ul>
-    </Note>
-  );
-}
 
 export function SchemaDiff({ before, after, label }: { before: string; after: string; label: string }) {
   const diff = useMemo(() => valueDiff(before, after), [before, after]);

@@ -48,17 +48,6 @@ it('shows the line of a mistake, then registers a name with a slash in the guess
   expect(state.schemas.at(-1)).toMatchObject({ subject: 'common/money.proto', schemaType: 'PROTOBUF' });
 });
 
-it('warns of an ignored keyword in a check and on the registered version', async () => {
-  const { user } = open('/schemas/~new');
-  await fill('Name', 'place');
-  await fill('Schema text', '{"prefixItems": [{"type": "number"}]}');
-  await user.click(screen.getByText('Check only'));
-  await screen.findByText('prefixItems at $ is not checked.');
-  await user.click(screen.getByText('Register schema', { selector: 'button' }));
-  await screen.findByLabelText('Text of version 1');
-  expect(screen.queryByText('prefixItems at $ is not checked.')).not.toBeNull();
-});
-
 it('tries a binding without saving it, and adds it beside the others', async () => {
   const { state, user } = open('/streams/ORDERS?tab=schemas');
   const bindings = () => state.streams.get('ORDERS')?.bindings;

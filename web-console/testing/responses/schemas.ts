@@ -54,9 +54,6 @@ const violation = ({ now }: Call, seq: string | null) => ({
   rejected: true,
 });
 
-const warningsOf = ({ body }: Call) =>
-  String(body.schema).includes('prefixItems') ? { warnings: ['prefixItems at $ is not checked.'] } : {};
-
 function bindingsOf(call: Call) {
   const { bindings = [], version } = streamOf(call);
   const checks = { checked: '48210', rejected: '1', warned: '0', violations: [violation(call, null)] };
@@ -95,10 +92,8 @@ export const schemasRoutes = [
         id: call.state.schemas.length + 1,
         ts: call.now,
         deleted: false,
-        ...warningsOf(call),
       }),
-    'POST /compatibility/subjects/{subject}/versions': (call) => ({
-      ...warningsOf(call),
+    'POST /compatibility/subjects/{subject}/versions': () => ({
       is_compatible: false,
       messages: ['version 3 at /fields/3: the new field currency has no default'],
     }),

@@ -5,7 +5,6 @@ import static io.penstock.controlplane.testing.Registry.schema;
 import static io.penstock.controlplane.testing.Registry.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import io.penstock.controlplane.PlanTest;
 import io.penstock.controlplane.testing.ApiClient;
@@ -74,44 +73,30 @@ class SchemaRegistryTest extends PlanTest {
     }
 
     @Test
-    void aJsonSchemaGetsTheDraftThatItsKeywordsNeed() {
+    void aJsonSchemaIsStoredAsWrittenAndItsLaterKeywordsCount() {
         var tuple = schema("JSON", "{'prefixItems':[{'type':'number'}]}");
         assertVersion(registry.register("a", tuple), 1, 1);
-        assertVersion(registry.register("a", tuple), 1, 1);
         assertVersion(registry.post("/subjects/a", tuple), 1, 1);
-        JsonNode stored = registry.get("/subjects/a/versions/1").body();
-        assertThat(stored.path("schema").asText()).contains("draft/2020-12");
-        assertThat(stored.has("warnings")).isFalse();
+        assertThat(registry.get("/subjects/a/versions/1").text("schema")).doesNotContain("$schema");
+        assertThat(registry.register("a", schema("JSON", "{'prefixItems':[{'type':'string'}]}"))
+                        .status())
+                .isEqualTo(409);
     }
 
     @Test
-    void anImportedJsonSchemaKeepsItsDraftAndWarnsOfAKeywordThatIsNotChecked() {
-        var tuple = schema(
-                "JSON", "{'$schema':'http://json-schema.org/draft-07/schema#','prefixItems':[{'type':'number'}]}");
+    void takesAJsonSchemaWithABrokenLaterKeywordOnlyByImport() {
+        var broken = schema("JSON", "{'prefixItems':5}");
         registry.put("/mode", "mode", "IMPORT");
-        assertVersion(registry.register("a", with(tuple, "id", 7)), 1, 7);
-        registry.delete("/mode");
-        assertThat(List.of(
-                        registry.post("/compatibility/subjects/a/versions", tuple),
-                        registry.register("a", tuple),
-                        registry.get("/subjects/a/versions/1")))
-                .allSatisfy(answer ->
-                        assertThat(answer.body().at("/warnings/0").asText()).startsWith("prefixItems at $ is not"));
-        assertThat(registry.register("b", schema("JSON", "{}")).body().has("warnings"))
-                .isFalse();
-    }
-
-    @Test
-    void aNewJsonSchemaCannotReferToOneThatIsValidOnlyAsDraft7() {
-        registry.put("/mode", "mode", "IMPORT");
-        assertVersion(registry.register("old", with(schema("JSON", "{'prefixItems':5}"), "id", 7)), 1, 7);
+        assertVersion(registry.register("old", with(broken, "id", 7)), 1, 7);
         registry.delete("/mode");
         var references = List.of(Map.of("name", "old", "subject", "old", "version", 1));
 
+        assertVersion(registry.register("old", broken), 1, 7);
+        assertRefused(registry.register("a", broken), 42201, "prefixItems");
         assertRefused(
                 registry.register("a", with(schema("JSON", "{'$ref':'old'}"), "references", references)),
                 42201,
-                "the references [old] have no $schema");
+                "prefixItems");
     }
 
     @Test

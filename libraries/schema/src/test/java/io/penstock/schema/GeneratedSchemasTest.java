@@ -141,16 +141,6 @@ class GeneratedSchemasTest {
                 .contains("at $[0].place[0]");
     }
 
-    @Test
-    void everyKeywordOfAGeneratedSchemaIsChecked() throws IOException {
-        for (String name :
-                List.of("pydantic-orders", "zod-formats", "typebox-tree", "typebox-module", "typebox-closed")) {
-            String text = read(name).get("schema").toString();
-            assertThat(SchemaParser.warnings(new Definition(SchemaType.JSON, text, List.of()), text, Map.of()))
-                    .isEmpty();
-        }
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"debezium", "string", "json", "buf-batch", "buf-reading", "variant"})
     void takesWhatConfluentsSerializersWrite(String name) throws IOException {

@@ -91,13 +91,11 @@ class Candidates {
         };
         Candidate lenient = lookUp.apply(parsed);
         // Only a new schema must pass the stricter rules. Serializers must still find an imported one. A JSON schema
-        // may check more under them, so it is new to every name that lacks it.
+        // that fails them may refuse valid messages, so it is new to every name that lacks it.
         boolean known = type == SchemaType.JSON
                 ? lenient.matches(withDeleted).findAny().isPresent()
                 : !lenient.equalIds().isEmpty();
-        if (known
-                || basis.settings().mode() == Settings.Mode.IMPORT
-                || !SchemaParser.hasStricterRules(type, source, byId)) {
+        if (known || basis.settings().mode() == Settings.Mode.IMPORT || !SchemaParser.hasStricterRules(type, source)) {
             return lenient;
         }
         ParsedSchema strict = work.compute(context, () -> SchemaParser.parse(type, source, byId, basis.imports()));

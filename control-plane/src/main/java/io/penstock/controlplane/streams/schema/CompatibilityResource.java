@@ -13,7 +13,6 @@ import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryCompatibil
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistrySchemaInput;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
 import io.penstock.controlplane.tenants.account.AccountAccess;
-import io.penstock.schema.registry.SchemaParser;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.POST;
@@ -94,12 +93,7 @@ public class CompatibilityResource {
                     candidate,
                     earlier.apply(candidate),
                     given.orElse(candidate.basis().settings()));
-            SchemaTexts.Text text = candidate.text();
-            return new RegistryCompatibility(
-                    reasons.isEmpty(),
-                    reasons,
-                    SchemaParser.warnings(
-                            text.definition(), text.shown(), candidate.basis().imports()));
+            return new RegistryCompatibility(reasons.isEmpty(), reasons, List.of());
         });
     }
 }

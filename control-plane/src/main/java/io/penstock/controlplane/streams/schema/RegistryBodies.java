@@ -16,8 +16,7 @@ public final class RegistryBodies {
     static final String V1_JSON = "application/vnd.schemaregistry.v1+json";
     static final String ANY_VERSION_JSON = "application/vnd.schemaregistry+json";
     static final String FORMAT = "`serialized` returns Protobuf as a file descriptor in base64.";
-    private static final String WARNINGS =
-            "The keywords that have no effect. Left out if there are none, and in lists.";
+    private static final String WARNINGS = "Always left out, because the keywords of every draft are checked.";
 
     private RegistryBodies() {}
 

@@ -5,9 +5,6 @@ import io.penstock.controlplane.streams.schema.RegistryBodies.RegistrySchema;
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryVersion;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
 import io.penstock.controlplane.tenants.account.AccountAccess;
-import io.penstock.schema.Definition;
-import io.penstock.schema.SchemaType;
-import io.penstock.schema.registry.SchemaParser;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.core.UriInfo;
@@ -64,12 +61,7 @@ class RegistryViews {
     }
 
     RegistryVersion version(String account, Row row, String format) {
-        RegistrySchema schema = schema(account, row.id(), format);
-        Map<Integer, Definition> known = schema.schemaType() == SchemaType.JSON
-                ? read(account, () -> texts.withReferences(account, List.of(row.id())))
-                : Map.of();
-        Definition stored = known.get(row.id());
-        return view(row, schema, stored == null ? List.of() : SchemaParser.warnings(stored, schema.schema(), known));
+        return view(row, schema(account, row.id(), format));
     }
 
     /** Takes a turn, because the list may load several MiB. */
@@ -80,7 +72,7 @@ class RegistryViews {
                 () -> read(account, () -> texts.shown(account, ids, false)));
         return rows.stream()
                 .filter(row -> schemas.containsKey(row.id()))
-                .map(row -> view(row, schemas.get(row.id()), List.of()))
+                .map(row -> view(row, schemas.get(row.id())))
                 .toList();
     }
 
@@ -100,7 +92,7 @@ class RegistryViews {
         return "serialized".equalsIgnoreCase(format);
     }
 
-    private static RegistryVersion view(Row row, RegistrySchema schema, List<String> warnings) {
+    private static RegistryVersion view(Row row, RegistrySchema schema) {
         return new RegistryVersion(
                 row.name(),
                 row.version(),
@@ -110,6 +102,6 @@ class RegistryViews {
                 schema.references(),
                 row.createdAt().toEpochMilli(),
                 row.deleted(),
-                warnings);
+                List.of());
     }
 }

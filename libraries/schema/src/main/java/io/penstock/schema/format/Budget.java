@@ -91,9 +91,9 @@ public final class Budget {
         spend(bytes / STEP_BYTES);
     }
 
-    /** A budget of the steps that are left, for work that may be given up. */
-    public Budget rest() {
-        return new Budget(limit - used);
+    /** Counts the steps of work that had a bound of its own. Nothing may be spent afterwards. */
+    public void spendBeyondLimit(long steps) {
+        used += steps;
     }
 
     public long used() {

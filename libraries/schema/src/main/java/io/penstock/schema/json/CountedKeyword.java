@@ -56,7 +56,7 @@ final class CountedKeyword implements KeywordValidator {
             case "minLength", "maxLength" ->
                 value -> value.isTextual() ? value.textValue().length() / Budget.STEP_BYTES : 0;
             case "patternProperties", "additionalProperties", "propertyNames" -> CountedKeyword::nameSteps;
-            case "items", "contains", "unevaluatedItems", "unevaluatedProperties" -> JsonNode::size;
+            case "items", "additionalItems", "contains", "unevaluatedItems", "unevaluatedProperties" -> JsonNode::size;
             case "properties", "required" -> {
                 long steps = listSteps(argument) / 2;
                 yield value -> value.isObject() ? steps : 0;

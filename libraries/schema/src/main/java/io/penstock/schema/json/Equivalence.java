@@ -59,8 +59,7 @@ final class Equivalence {
             case "$ref" -> nested(left.target(), right.target());
             case "if" -> members(left, right, "if", "then", "else");
             case "items" -> members(left, right, "items", "additionalItems");
-            case "contains" ->
-                left.draft() == right.draft() && members(left, right, keyword, "minContains", "maxContains");
+            case "contains" -> members(left, right, keyword, "minContains", "maxContains");
             case "minimum" -> literal(a, b) && members(left, right, "exclusiveMinimum");
             case "maximum" -> literal(a, b) && members(left, right, "exclusiveMaximum");
             case "enum", "const" -> literal(a, b);

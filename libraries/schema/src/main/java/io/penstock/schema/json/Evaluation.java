@@ -90,6 +90,11 @@ final class Evaluation extends ExecutionContext {
                 .map(Error::getMessage)
                 .distinct()
                 .collect(Collectors.joining("; ")));
+        return placed(mismatch, path);
+    }
+
+    static Mismatch placed(Mismatch unplaced, NodePath path) {
+        Mismatch mismatch = unplaced;
         for (int i = path.getNameCount() - 1; i >= 0; i--) {
             mismatch = path.getElement(i) instanceof Integer index
                     ? mismatch.inItem(index)

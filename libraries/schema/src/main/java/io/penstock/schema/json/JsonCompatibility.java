@@ -126,7 +126,9 @@ public final class JsonCompatibility {
 
     private void keyword(String keyword, Subschema reader, Alternative writer, String path, Findings findings) {
         switch (keyword) {
-            case "type", "properties", "additionalProperties", "items", "prefixItems" -> {}
+            case "type", "properties", "additionalProperties", "items", "additionalItems" -> {}
+            case String _
+            when keyword.equals("prefixItems") && !reader.get("items").isArray() -> {}
             case "$ref" -> findings.addAll(accept(reader.target(), writer, path));
             case "allOf" -> {
                 for (Subschema branch : reader.branches(keyword)) {

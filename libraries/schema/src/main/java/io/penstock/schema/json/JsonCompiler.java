@@ -12,6 +12,7 @@ import com.networknt.schema.SchemaRegistryConfig;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
 import com.networknt.schema.keyword.AnnotationKeyword;
+import com.networknt.schema.keyword.ItemsValidator;
 import com.networknt.schema.keyword.Keyword;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.NonValidationKeyword;
@@ -39,136 +40,70 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Compiles one JSON Schema with counted keywords. It resolves every {@code $ref} at once and only among the schema's
  * references, so checking a message loads and compiles nothing.
+ *
+ * <p>The keywords that a document borrows from other drafts come last. A stored schema may never have been held to them,
+ * so they must not keep it from opening: they get steps of their own, and fail as a {@link LateKeyword}.
  */
 public final class JsonCompiler {
-    static final String BASE = "https://schema.invalid/";
+    private static final String BASE = "https://schema.invalid/";
     private static final int DIALECT_STEPS = 400;
     private static final int KEYWORD_STEPS = 12;
-    private static final Set<String> UNCHECKED = Set.of(
-            "format",
-            "contentEncoding",
-            "contentMediaType",
-            "readOnly",
-            "writeOnly",
-            "discriminator",
-            "notAllowed",
-            "propertyDependencies");
     private static final Set<String> COUNTS =
             Set.of("minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties");
 
     private final JsonSource source;
     private final Map<String, Definition> imports;
-    private final Budget budget;
     private final Map<String, Dialect> dialects = new HashMap<>();
     private final Map<String, BoundedPattern> patterns = new HashMap<>();
     private final IdentityHashMap<JsonNode, Schema> schemas = new IdentityHashMap<>();
     private final IdentityHashMap<JsonNode, JsonNode> targets = new IdentityHashMap<>();
-    private final Deque<RefValidator> unresolved = new ArrayDeque<>();
+    private final Deque<Link> unresolved = new ArrayDeque<>();
     private final List<UnionKeyword> unions = new ArrayList<>();
+    private final Deque<Runnable> borrowed = new ArrayDeque<>();
+
+    /** Compiles the {@code $defs} of earlier drafts, which only the search for an {@code $id} or anchor needs. */
+    private final Deque<Runnable> definitions = new ArrayDeque<>();
+
+    private final Budget formChecks = new Budget(Budget.MAX_COMPILE_STEPS);
+    private Budget budget;
+    private Stage stage;
     private boolean collectsAnnotations;
 
-    /** Whether a document without {@code $schema} gets the draft that its keywords need. It is given in that draft. */
-    private final Predicate<JsonSource> infers;
+    private enum Stage {
+        /** All of a schema that is not stored yet. */
+        NEW,
+        /** What the drafts of a stored schema define. */
+        OWN,
+        /** The rest of a stored schema. */
+        BORROWED
+    }
 
-    /** The names of references that are not followed. */
-    private final Set<String> leftOut;
+    /** @param keyword takes the failure, or null if a failure refuses the schema */
+    private record Link(RefValidator ref, JsonNode holder, LateKeyword keyword) {}
 
-    private boolean inferred;
-
-    private JsonCompiler(
-            JsonSource source,
-            Map<String, Definition> imports,
-            Set<String> leftOut,
-            Budget budget,
-            Predicate<JsonSource> infers) {
-        this.infers = infers;
+    private JsonCompiler(JsonSource source, Map<String, Definition> imports, Budget budget, Stage stage) {
         this.source = source;
         this.imports = imports;
-        this.leftOut = leftOut;
         this.budget = budget;
+        this.stage = stage;
     }
 
-    /**
-     * An imported or older document may be valid only as draft 7. It is then read so, because its streams must go on. The
-     * documents that it refers to, and those that refer to it, keep their own drafts.
-     */
+    /** Compiles a stored or imported schema. */
     public static JsonType compile(JsonSource source, Map<String, Definition> imports, Budget budget) {
-        return read(source, imports, budget).type;
-    }
-
-    /** Compiles a new schema. No stream depends on it yet, so it is refused where a keyword would have no effect. */
-    public static JsonType compileNew(JsonSource source, Map<String, Definition> imports, Budget budget) {
-        JsonCompiler compiler = new JsonCompiler(source, imports, Set.of(), budget.rest(), _ -> true);
-        JsonType type;
-        try {
-            type = compiler.run();
-            budget.spend(compiler.budget.used());
-        } catch (SchemaException | Budget.Exhausted e) {
-            // This throws the schema's own mistakes.
-            compile(source, imports, budget);
-            List<String> names = imports.keySet().stream()
-                    .filter(name -> IgnoredKeywords.needsLaterDraft(imports.get(name)))
-                    .sorted()
-                    .toList();
-            throw SchemaException.invalid("the references " + names + " have no $schema, and fail in the draft that"
-                    + " their keywords need: " + e.getMessage() + ". Refer to corrected versions of them");
-        }
-        IgnoredKeywords.requireNone(compiler.schemas.values());
+        JsonCompiler compiler = new JsonCompiler(source, imports, budget, Stage.OWN);
+        JsonType type = compiler.run();
+        budget.spendBeyondLimit(Math.min(compiler.budget.used(), Budget.MAX_COMPILE_STEPS));
         return type;
     }
 
-    /**
-     * @param infers the documents that got a later draft
-     * @param obstacle why documents that are valid alone did not get theirs together
-     */
-    record Reading(JsonType type, Predicate<JsonSource> infers, Optional<String> obstacle) {}
-
-    static Reading read(JsonSource source, Map<String, Definition> imports, Budget budget) {
-        List<Predicate<JsonSource>> readings = List.of(_ -> true, later -> compilesAlone(later, imports.keySet()));
-        Optional<String> obstacle = Optional.empty();
-        for (Predicate<JsonSource> infers : readings) {
-            JsonCompiler compiler = new JsonCompiler(source, imports, Set.of(), budget.rest(), infers);
-            try {
-                JsonType type = compiler.run();
-                budget.spend(compiler.budget.used());
-                return new Reading(type, infers, Optional.empty());
-            } catch (SchemaException | Budget.Exhausted e) {
-                if (!compiler.inferred) {
-                    throw e;
-                }
-                obstacle = Optional.of(e.getMessage());
-            }
-        }
-        Predicate<JsonSource> none = _ -> false;
-        return new Reading(new JsonCompiler(source, imports, Set.of(), budget, none).run(), none, obstacle);
-    }
-
-    /** Whether a document is valid in the draft that it names, whatever its references hold. */
-    private static boolean compilesAlone(JsonSource source, Set<String> references) {
-        try {
-            MetaSchemas.check(source, new Budget(Budget.MAX_COMPILE_STEPS));
-            new JsonCompiler(source, Map.of(), references, new Budget(Budget.MAX_COMPILE_STEPS), _ -> false).run();
-            return true;
-        } catch (SchemaException | Budget.Exhausted _) {
-            return false;
-        }
-    }
-
-    private JsonNode inItsDraft(JsonSource document) {
-        JsonSource later =
-                IgnoredKeywords.withNeededDraft(document).filter(infers).orElse(null);
-        if (later == null) {
-            return document.root();
-        }
-        inferred = true;
-        MetaSchemas.check(later, new Budget(Budget.MAX_COMPILE_STEPS));
-        return later.root();
+    /** Compiles a new schema. No stream depends on it yet, so any keyword that fails refuses it. */
+    public static JsonType compileNew(JsonSource source, Map<String, Definition> imports, Budget budget) {
+        return new JsonCompiler(source, imports, budget, Stage.NEW).run();
     }
 
     private JsonType run() {
@@ -187,44 +122,80 @@ public final class JsonCompiler {
                         .regularExpressionFactory(text -> Evaluation.charged(pattern(text)))
                         .build())
                 .build();
+        Schema root;
         try {
-            Schema root = registry.getSchema(SchemaLocation.of(BASE), inItsDraft(source));
-            while (!unresolved.isEmpty()) {
-                RefValidator ref = unresolved.element();
-                if (isLeftOut(ref)) {
-                    unresolved.remove();
-                    continue;
-                }
+            root = registry.getSchema(SchemaLocation.of(BASE), source.root());
+        } catch (RuntimeException e) {
+            throw explain(e, source.root(), "schema");
+        }
+        resolveAll();
+        if (stage == Stage.OWN) {
+            stage = Stage.BORROWED;
+            budget = new Budget(Budget.MAX_COMPILE_STEPS);
+        }
+        while (!borrowed.isEmpty()) {
+            borrowed.remove().run();
+            resolveAll();
+        }
+        definitions.clear();
+        return withIndexedUnions(new JsonType(root, schemas, targets, patterns));
+    }
+
+    private void resolveAll() {
+        while (!unresolved.isEmpty()) {
+            Link link = unresolved.element();
+            try {
+                resolve(link);
+            } catch (RuntimeException e) {
+                JsonNode ref = link.ref.getSchemaNode();
+                fail(link.keyword, explain(e, ref, "$ref " + ref));
+            }
+            unresolved.remove();
+        }
+    }
+
+    private void resolve(Link link) {
+        Schema target = find(link.ref);
+        if (!link.ref.getSchemaNode().asText().startsWith("#")) {
+            // The library copies these tables for each reference to another document.
+            SchemaContext context = target.getSchemaContext();
+            budget.spend((long) context.getSchemaResources().size()
+                    + context.getSchemaReferences().size()
+                    + context.getDynamicAnchors().size());
+        }
+        targets.put(link.holder, target.getSchemaNode());
+    }
+
+    private Schema find(RefValidator ref) {
+        while (true) {
+            // Once the steps are used up, no further document is read.
+            budget.spend(0);
+            try {
                 Schema target = ref.getSchemaRef().getSchema();
                 if (target == null
                         || !(target.getSchemaNode().isObject()
                                 || target.getSchemaNode().isBoolean())) {
                     throw new IllegalArgumentException("the target is not a schema");
                 }
-                if (!ref.getSchemaNode().asText().startsWith("#")) {
-                    // The library copies these tables for each reference to another document.
-                    SchemaContext context = target.getSchemaContext();
-                    budget.spend((long) context.getSchemaResources().size()
-                            + context.getSchemaReferences().size()
-                            + context.getDynamicAnchors().size());
+                // The library lists a schema before it is built, and would build one that failed during a check.
+                target.getValidators();
+                return target;
+            } catch (RuntimeException e) {
+                if (definitions.isEmpty() || ownCause(e).isPresent()) {
+                    throw e;
                 }
-                targets.put(ref.getParentSchema().getSchemaNode(), target.getSchemaNode());
-                unresolved.remove();
+                while (!definitions.isEmpty()) {
+                    definitions.remove().run();
+                }
             }
-            return withIndexedUnions(new JsonType(root, schemas, targets, patterns));
-        } catch (RuntimeException e) {
-            JsonNode ref = unresolved.isEmpty() ? null : unresolved.element().getSchemaNode();
-            throw ref == null ? explain(e, source.root(), "schema") : explain(e, ref, "$ref " + ref);
         }
     }
 
-    private boolean isLeftOut(RefValidator ref) {
-        String written = documentOf(ref.getSchemaNode().asText());
-        if (leftOut.isEmpty() || written.isEmpty()) {
-            return false;
+    private void fail(LateKeyword keyword, RuntimeException failure) {
+        if (keyword == null || stage != Stage.BORROWED) {
+            throw failure;
         }
-        String address = SchemaLocation.resolve(ref.getParentSchema().getSchemaLocation(), written);
-        return namesOf(documentOf(address), written).anyMatch(leftOut::contains);
+        keyword.fail(failure.getMessage());
     }
 
     private static String documentOf(String address) {
@@ -249,33 +220,28 @@ public final class JsonCompiler {
         return document;
     }
 
+    private static Optional<RuntimeException> ownCause(Exception failure) {
+        return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .filter(cause -> cause instanceof SchemaException || cause instanceof Budget.Exhausted)
+                .map(RuntimeException.class::cast)
+                .findFirst();
+    }
+
     private RuntimeException explain(Exception failure, JsonNode at, String subject) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SchemaException || cause instanceof Budget.Exhausted) {
-                return (RuntimeException) cause;
-            }
-        }
         String reason = failure instanceof com.networknt.schema.SchemaException known && known.getError() != null
                 ? known.getError().getMessage()
                 : failure.getMessage();
-        return source.mistake(at, subject + ": " + reason);
+        // Finding a line reads the whole text, which is too slow for each of many failures.
+        return ownCause(failure)
+                .orElseGet(() -> stage == Stage.BORROWED
+                        ? SchemaException.invalid(String.valueOf(reason))
+                        : source.mistake(at, subject + ": " + reason));
     }
 
     private Dialect counted(String id) {
         budget.spend(DIALECT_STEPS);
-        Dialect standard = MetaSchemas.dialect(id, source);
-        Dialect.Builder dialect = Dialect.builder(standard.getId())
-                .specificationVersion(standard.getSpecificationVersion())
-                .idKeyword(standard.getIdKeyword())
-                .unknownKeywordFactory((name, _) -> new Counting(new AnnotationKeyword(name)));
-        standard.getKeywords().forEach((name, keyword) -> {
-            // After draft 4, "id" is an unknown keyword like any other, but the library refuses it.
-            boolean formerId = name.equals("id") && !name.equals(standard.getIdKeyword());
-            if (!UNCHECKED.contains(name) && !formerId) {
-                dialect.keyword(new Counting(keyword));
-            }
-        });
-        return dialect.build();
+        Dialect draft = MetaSchemas.dialect(id, source);
+        return AllDrafts.dialect(draft, keyword -> new Counting(keyword, draft));
     }
 
     private BoundedPattern pattern(String text) {
@@ -285,8 +251,10 @@ public final class JsonCompiler {
     /** Wraps one of the library's keywords. */
     private final class Counting implements Keyword {
         private final Keyword standard;
+        private final Dialect draft;
 
-        Counting(Keyword standard) {
+        Counting(Keyword standard, Dialect draft) {
+            this.draft = draft;
             this.standard = standard;
         }
 
@@ -298,20 +266,59 @@ public final class JsonCompiler {
         @Override
         public KeywordValidator newValidator(
                 SchemaLocation at, JsonNode argument, Schema parent, SchemaContext context) {
+            schemas.putIfAbsent(parent.getSchemaNode(), parent);
             try {
-                return create(at, argument, parent, context);
+                if (AllDrafts.isBorrowed(getValue(), parent.getSchemaNode(), draft)) {
+                    return postpone(at, argument, parent);
+                }
+                budget.spend(1);
+                return create(at, argument, parent);
             } catch (Exception e) {
-                // The library logs every exception that is not of its own type.
-                throw new com.networknt.schema.SchemaException(explain(e, argument, getValue()));
+                RuntimeException failure = explain(e, argument, getValue());
+                if (stage != Stage.BORROWED || failure instanceof Budget.Exhausted) {
+                    // The library logs every exception that is not of its own type.
+                    throw new com.networknt.schema.SchemaException(failure);
+                }
+                LateKeyword unusable = new LateKeyword(getValue(), at);
+                unusable.fail(failure.getMessage());
+                // A broken definition matters only to a $ref, which meets the failure itself.
+                return standard instanceof NonValidationKeyword ? null : unusable;
             }
         }
 
-        private KeywordValidator create(SchemaLocation at, JsonNode argument, Schema parent, SchemaContext context)
-                throws Exception {
+        private KeywordValidator postpone(SchemaLocation at, JsonNode argument, Schema parent) {
             String name = getValue();
-            schemas.put(parent.getSchemaNode(), parent);
             budget.spend(1);
+            if (stage == Stage.NEW) {
+                MetaSchemas.checkBorrowed(name, parent.getSchemaNode(), source, formChecks);
+            }
+            if (!AllDrafts.statesARule(name, argument) || isReadByContains()) {
+                return null;
+            }
+            LateKeyword late = new LateKeyword(name, at);
+            Runnable compile = () -> {
+                try {
+                    late.complete(create(at, argument, parent));
+                } catch (Exception e) {
+                    fail(late, explain(e, argument, name));
+                }
+            };
+            if (name.equals("$defs")) {
+                definitions.add(compile);
+                return null;
+            }
+            borrowed.add(compile);
+            return late;
+        }
+
+        private boolean isReadByContains() {
+            return getValue().equals("minContains") || getValue().equals("maxContains");
+        }
+
+        private KeywordValidator create(SchemaLocation at, JsonNode argument, Schema parent) throws Exception {
+            String name = getValue();
             if (standard instanceof AnnotationKeyword
+                    || isReadByContains()
                     || (name.startsWith("exclusive") && argument.isBoolean())
                     || (parent.getSchemaNode().isObject() && (name.equals("true") || name.equals("false")))) {
                 return null;
@@ -339,16 +346,22 @@ public final class JsonCompiler {
             boolean overflows = COUNTS.contains(name) && argument.isNumber() && !argument.canConvertToInt();
             KeywordValidator validator = ValueKeywords.NAMES.contains(name)
                     ? new ValueKeywords(name, parent.getSchemaNode(), at, budget)
-                    : standard.newValidator(at, overflows ? new IntNode(Integer.MAX_VALUE) : argument, parent, context);
+                    : AllDrafts.validator(
+                            standard, draft, at, overflows ? new IntNode(Integer.MAX_VALUE) : argument, parent);
             if (validator instanceof RefValidator ref) {
-                unresolved.add(ref);
+                LateKeyword late = stage == Stage.BORROWED ? new LateKeyword(name, at) : null;
+                unresolved.add(new Link(ref, parent.getSchemaNode(), late));
+                if (late != null) {
+                    late.complete(new CountedKeyword(name, ref, cost, () -> collectsAnnotations));
+                    return late;
+                }
             } else if (validator instanceof PropertiesValidator properties) {
                 validator = new PropertiesKeyword(properties, () -> collectsAnnotations);
             } else if (name.equals("anyOf") || name.equals("oneOf")) {
                 unions.add(new UnionKeyword(validator, argument));
                 validator = unions.getLast();
             }
-            return standard instanceof NonValidationKeyword
+            return standard instanceof NonValidationKeyword && !(validator instanceof ItemsValidator)
                     ? null
                     : new CountedKeyword(name, validator, cost, () -> collectsAnnotations);
         }
@@ -362,7 +375,7 @@ public final class JsonCompiler {
 
         @Override
         public InputStreamSource getSchemaResource(AbsoluteIri address) {
-            String written = documentOf(unresolved.element().getSchemaNode().asText());
+            String written = documentOf(unresolved.element().ref.getSchemaNode().asText());
             String found = namesOf(address.toString(), written)
                     .map(imports::get)
                     .filter(Objects::nonNull)
@@ -385,7 +398,7 @@ public final class JsonCompiler {
 
         @Override
         public JsonNode readTree(String content, InputFormat format) {
-            return inItsDraft(JsonSource.read(content, budget));
+            return JsonSource.read(content, budget).root();
         }
 
         @Override

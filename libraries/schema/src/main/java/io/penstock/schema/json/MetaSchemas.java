@@ -1,6 +1,7 @@
 package io.penstock.schema.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaContext;
@@ -23,6 +24,25 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class MetaSchemas {
     private static final Map<String, Schema> LOADED = new ConcurrentHashMap<>();
 
+    /** The forms of the keywords that a document may borrow from another draft. */
+    private static final String BORROWED = """
+            {"definitions": {
+               "schema": {"$ref": "http://json-schema.org/draft-07/schema#"},
+               "count": {"type": "integer", "minimum": 0}},
+             "properties": {
+               "prefixItems": {"type": "array", "minItems": 1, "items": {"$ref": "#/definitions/schema"}},
+               "dependentRequired": {
+                 "type": "object", "additionalProperties": {"type": "array", "items": {"type": "string"}}},
+               "dependentSchemas": {"type": "object", "additionalProperties": {"$ref": "#/definitions/schema"}},
+               "minContains": {"$ref": "#/definitions/count"},
+               "maxContains": {"$ref": "#/definitions/count"},
+               "$dynamicRef": {"type": "string"},
+               "$recursiveRef": {"type": "string"},
+               "$defs": true,
+               "const": true},
+             "additionalProperties": {"$ref": "#/definitions/schema"}}
+            """;
+
     private MetaSchemas() {}
 
     static Dialect dialect(String id, JsonSource source) {
@@ -39,7 +59,7 @@ public final class MetaSchemas {
         };
     }
 
-    private static Schema load(Dialect standard) {
+    private static SchemaRegistry registry(Dialect standard) {
         Dialect.Builder builder = Dialect.builder(standard.getId())
                 .specificationVersion(standard.getSpecificationVersion())
                 .idKeyword(standard.getIdKeyword())
@@ -49,8 +69,7 @@ public final class MetaSchemas {
         return SchemaRegistry.builder()
                 .defaultDialectId(dialect.getId())
                 .dialectRegistry((_, _) -> dialect)
-                .build()
-                .getSchema(SchemaLocation.of(dialect.getId()));
+                .build();
     }
 
     /** Replaces the library's keyword, which takes seconds for a long {@code enum} whose hashes collide. */
@@ -70,15 +89,27 @@ public final class MetaSchemas {
     public static void check(JsonSource source, Budget budget) {
         Dialect dialect = dialect(
                 source.root().path("$schema").asText(Dialects.getDraft7().getId()), source);
-        Schema meta = LOADED.computeIfAbsent(dialect.getId(), _ -> load(dialect));
-        List<Error> errors = Evaluation.errors(meta, source.root(), budget);
+        Schema meta =
+                LOADED.computeIfAbsent(dialect.getId(), id -> registry(dialect).getSchema(SchemaLocation.of(id)));
+        check(meta, source.root(), source, budget);
+    }
+
+    /** Checks a keyword of a subschema that the draft of its document does not know. */
+    static void checkBorrowed(String keyword, JsonNode schema, JsonSource source, Budget budget) {
+        Schema meta = LOADED.computeIfAbsent(
+                BORROWED, text -> registry(Dialects.getDraft7()).getSchema(text));
+        check(meta, JsonNodeFactory.instance.objectNode().set(keyword, schema.get(keyword)), source, budget);
+    }
+
+    private static void check(Schema meta, JsonNode schema, JsonSource source, Budget budget) {
+        List<Error> errors = Evaluation.errors(meta, schema, budget);
         if (errors.isEmpty()) {
             return;
         }
         NodePath path = Evaluation.deepest(errors).getInstanceLocation();
-        JsonNode at = source.root().at(path.toString());
+        JsonNode at = schema.at(path.toString());
         if ((at.isBoolean() || at.isNull()) && path.getParent() != null) {
-            at = source.root().at(path.getParent().toString());
+            at = schema.at(path.getParent().toString());
         }
         Mismatch mismatch = Evaluation.describe(errors);
         throw source.mistake(at, mismatch.path() + ": " + mismatch.getMessage());

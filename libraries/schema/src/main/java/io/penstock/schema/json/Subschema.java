@@ -3,9 +3,9 @@ package io.penstock.schema.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.networknt.schema.Schema;
-import com.networknt.schema.SpecificationVersion;
 import com.networknt.schema.keyword.KeywordValidator;
 import io.penstock.schema.format.Budget;
+import io.penstock.schema.format.Mismatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -63,16 +63,16 @@ record Subschema(JsonType document, JsonNode node) {
                 : names.valueStream().map(JsonNode::asText).toList();
     }
 
-    SpecificationVersion draft() {
-        return document.compiled(node).getSchemaContext().getDialect().getSpecificationVersion();
-    }
-
     boolean accepts(JsonNode value, Budget budget) {
         budget.spend(4);
         Schema schema = document.compiled(node);
-        return schema == null
-                ? !isFalse()
-                : Evaluation.errors(schema, value, budget).isEmpty();
+        try {
+            return schema == null
+                    ? !isFalse()
+                    : Evaluation.errors(schema, value, budget).isEmpty();
+        } catch (Mismatch _) {
+            return false;
+        }
     }
 
     /** Returns the schemas that apply to a property. */
@@ -105,6 +105,6 @@ record Subschema(JsonType document, JsonNode node) {
         if (index < tuple().size()) {
             return at(tuple().path(index));
         }
-        return at(get("items").isArray() ? node.path("additionalItems") : get("items"));
+        return at(get("items").isArray() || has("additionalItems") ? node.path("additionalItems") : get("items"));
     }
 }

@@ -13,7 +13,6 @@ import io.penstock.schema.check.CompiledSchema;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonSource;
 import io.penstock.schema.format.JsonTrees;
-import io.penstock.schema.json.IgnoredKeywords;
 import io.penstock.schema.json.JsonCompiler;
 import io.penstock.schema.json.MetaSchemas;
 import io.penstock.schema.protobuf.ProtoLinker;
@@ -55,29 +54,14 @@ public final class SchemaParser {
     }
 
     /** Whether {@link #parse} may refuse or read otherwise a text that {@link #parseImported} accepts. */
-    public static boolean hasStricterRules(SchemaType type, String text, List<Reference> references) {
-        return type == SchemaType.AVRO
-                || LOST_LETTER.matcher(text).find()
-                || (type == SchemaType.JSON
-                        && (!references.isEmpty()
-                                || text.contains("$ref")
-                                || IgnoredKeywords.hasAny(JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)))));
+    public static boolean hasStricterRules(SchemaType type, String text) {
+        return type != SchemaType.PROTOBUF || LOST_LETTER.matcher(text).find();
     }
 
-    /** As {@link #parse}, but accepts what other registries hold: lost letters, ignored keywords, any Avro name, unfit defaults. */
+    /** As {@link #parse}, but accepts what other registries hold: lost letters, broken keywords of other drafts, any Avro name, unfit defaults. */
     public static ParsedSchema parseImported(
             SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known) {
         return read(type, text, references, known, Rules.IMPORTED);
-    }
-
-    /** Says what a parsed schema's text seems to demand but does not. */
-    public static List<String> warnings(Definition schema, String text, Map<Integer, Definition> known) {
-        return schema.type() == SchemaType.JSON
-                ? IgnoredKeywords.warnings(
-                        JsonSource.read(clean(text), new Budget(Long.MAX_VALUE)),
-                        schema.content(),
-                        schema.imports(known))
-                : List.of();
     }
 
     private static ParsedSchema read(
@@ -124,9 +108,6 @@ public final class SchemaParser {
     }
 
     private static Forms json(JsonSource source, Map<String, Definition> imports, Budget budget, Rules rules) {
-        if (rules == Rules.NEW) {
-            IgnoredKeywords.requireNone(source);
-        }
         MetaSchemas.check(source, new Budget(Budget.MAX_COMPILE_STEPS));
         if (rules == Rules.NEW) {
             JsonCompiler.compileNew(source, imports, budget);
