@@ -280,11 +280,6 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
-    public void streamsChanged() {
-        account.graph().streamsChanged();
-    }
-
-    @Override
     public boolean answersProbes(String subject) {
         return hasSubscription(subject);
     }

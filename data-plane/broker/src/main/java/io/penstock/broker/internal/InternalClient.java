@@ -169,9 +169,6 @@ public interface InternalClient {
         return watchInterest(subject, watcher);
     }
 
-    /** Has the receivers checked again, because this node can learn of another node's stream after its subscription. */
-    default void streamsChanged() {}
-
     /** Whether a push consumer's {@link WorkerLink#PROBE} on this subject gets an answer. */
     default boolean answersProbes(String subject) {
         return false;

@@ -16,11 +16,6 @@ public record StreamSubjects(String name, List<String> subjects, boolean acks) {
         this(name, subjects, true);
     }
 
-    /** Whether a subscription with this pattern can be the stream's. That of a stream with sources can have any. */
-    public boolean maySubscribeTo(String pattern) {
-        return subjects.contains(pattern) || subjects.contains(">");
-    }
-
     /** A user who may publish to all subjects of a stream could also roll them up one by one. */
     public boolean mayBeEmptiedBy(PublishRights rights) {
         return rights.covers("$JS.API.STREAM.PURGE." + name)

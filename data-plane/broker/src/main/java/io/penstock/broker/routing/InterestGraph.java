@@ -7,10 +7,10 @@ import io.penstock.broker.Management;
 import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
-import io.penstock.broker.internal.StreamSubjects;
 import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.transport.Lane;
 import io.penstock.protocol.SubjectTree;
+import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -211,13 +211,20 @@ public final class InterestGraph {
             remote.server().countInterest(added ? 1 : -1);
         }
         if (announcer != null && sub.isPropagated()) {
-            Interest told = new Interest(account, sub.pattern(), sub.queue(), sub.leafCluster(), sub.region());
-            if (interest.change(told, added ? sub.units() : -sub.units())) {
-                announcer.interestChanged(told);
+            int units = added ? sub.units() : -sub.units();
+            announce(new Interest(account, sub.pattern(), sub.queue(), sub.leafCluster(), sub.region()), units);
+            if (isOwnStream(sub) && Subjects.hasWildcard(sub.pattern())) {
+                announce(StreamInterest.of(account, sub.pattern()), units);
             }
         }
         countForLeaves(sub);
-        watches.changed(sub.pattern());
+        watches.changed(StreamInterest.patternOf(sub));
+    }
+
+    private void announce(Interest told, int units) {
+        if (interest.change(told, units)) {
+            announcer.interestChanged(told);
+        }
     }
 
     private void countForLeaves(SubscriptionEntry sub) {
@@ -370,19 +377,19 @@ public final class InterestGraph {
                 .anyMatch(sub -> sub.pattern().equals(subject) || isStreamOrService(sub, subject));
     }
 
-    /** A route does not tell a stream from a client, so the catalog decides for other servers. */
-    private static boolean isStreamOrService(SubscriptionEntry sub, String subject) {
-        if (sub.target() instanceof SubscriptionTarget.Handler handler) {
-            return (handler.function().isStream() && !sub.isImport())
-                    || handler.scope() == SubscriptionTarget.Scope.NODE;
+    private boolean isStreamOrService(SubscriptionEntry sub, String subject) {
+        if (!sub.isRemote()) {
+            return isOwnStream(sub) || sub.hasScope(SubscriptionTarget.Scope.NODE);
         }
-        StreamSubjects stream = sub.isRemote() ? sub.account().streamFor(subject) : null;
-        return stream != null && stream.maySubscribeTo(sub.pattern());
+        return Arrays.stream(tree.match(StreamInterest.subjectFor(subject)).queues())
+                .flatMap(Arrays::stream)
+                .anyMatch(announcement -> StreamInterest.names(announcement, sub));
     }
 
-    /** See {@link InternalClient#streamsChanged}. */
-    public void streamsChanged() {
-        watches.lookAgain();
+    private static boolean isOwnStream(SubscriptionEntry sub) {
+        return sub.target() instanceof SubscriptionTarget.Handler handler
+                && handler.function().isStream()
+                && !sub.isImport();
     }
 
     private static boolean isTail(SubscriptionEntry sub) {

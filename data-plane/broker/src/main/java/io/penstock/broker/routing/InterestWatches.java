@@ -65,10 +65,6 @@ public final class InterestWatches {
         return watch;
     }
 
-    void lookAgain() {
-        bySubject.values().forEach(watches -> watches.forEach(Watch::look));
-    }
-
     /** Subscriptions of this pattern changed. */
     void changed(String pattern) {
         if (bySubject.isEmpty()) {

@@ -104,7 +104,7 @@ public final class LeafInterest {
     synchronized void update(SubscriptionEntry sub) {
         int units = sub.isRemoved() ? 0 : sub.units();
         int change = units - sub.countedForLeaves;
-        if (change != 0 && !Management.isInbox(sub.pattern())) {
+        if (change != 0 && !Management.isInbox(sub.pattern()) && !StreamInterest.is(sub)) {
             sub.countedForLeaves = units;
             add(new Key(sub.pattern(), sub.queue()), sourceOf(sub), sub.leafCluster(), change);
         }

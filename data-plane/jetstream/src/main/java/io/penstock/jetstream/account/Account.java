@@ -56,14 +56,6 @@ public final class Account {
         access = changed;
     }
 
-    /** See {@link InternalClient#streamsChanged}. */
-    public void streamsChanged() {
-        InternalClient client = access.client();
-        if (client != null) {
-            client.streamsChanged();
-        }
-    }
-
     public StreamDirectory directory() {
         return directory;
     }

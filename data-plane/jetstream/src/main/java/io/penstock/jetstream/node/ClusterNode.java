@@ -353,7 +353,6 @@ public final class ClusterNode implements ClusterMember {
             parts.assignments().assigned(stream);
             parts.balancer().streamChanged(stream);
             streams.changed(stream.account(), stream.stream());
-            hosts.accounts().get(stream.account()).streamsChanged();
             if (stream.request() != null && machine.state().supports(ClusterFeature.SAFE_DEFAULTS)) {
                 hosts.control().execute(() -> audit(stream));
             }
@@ -376,7 +375,6 @@ public final class ClusterNode implements ClusterMember {
             parts.memory().update(account);
             parts.assignments().removed(generation);
             streams.changed(account, stream);
-            hosts.accounts().get(account).streamsChanged();
             api.takeover().streamsChanged(account);
         }
 
@@ -409,7 +407,6 @@ public final class ClusterNode implements ClusterMember {
         @Override
         public void replaced() {
             var _ = followState();
-            hosts.accounts().all().forEach(Account::streamsChanged);
         }
     }
 

@@ -114,7 +114,6 @@ final class RegionCopy {
             handedOver.compute(
                     change.key(), (_, _) -> change.removes() || Successor.of(change.config()) == null ? null : change);
             trackRole(old, change);
-            account.streamsChanged();
         }
         unsaved |= change.kind() == Change.Kind.STREAM;
         if (affects(change.account(), old) || affects(change.account(), change.config())) {

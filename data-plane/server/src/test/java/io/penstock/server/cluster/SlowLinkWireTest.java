@@ -239,23 +239,29 @@ class SlowLinkWireTest {
         }
     }
 
-    @Test
-    void aWatcherOnAnotherNodeDoesNotStandInForAStreamThatIsBeingCreated() throws Exception {
+    @ParameterizedTest
+    @CsvSource({"narrow,*,''", "same,>,''", "sourcing,*,',\"sources\":[{\"name\":\"absent\"}]'"})
+    void aWatcherOnAnotherNodeDoesNotStandInForAStreamThatIsBeingCreated(String late, String wildcard, String more)
+            throws Exception {
+        String early = "before" + late;
         try (TestingClient observer = nodes.connect(leader, "a");
-                TestingClient watcher = connectAwayFromNewStream(observer, "early", 1, "a")) {
-            Subscription watched = watcher.nats().subscribe("late.*");
+                TestingClient watcher = connectAwayFromNewStream(observer, early, 1, "a")) {
+            Subscription watched = watcher.nats().subscribe(late + "." + wildcard);
             TestingClient.eventually().until(() -> {
-                observer.nats().publish("late.in", null);
+                observer.nats().publish(late + ".in", null);
                 return watched.nextMessage(Duration.ofMillis(100)) != null;
             });
-            observer.nats().jetStream().publish("early", null);
+            observer.nats().jetStream().publish(early, null);
             observer.require(
-                    "CONSUMER.CREATE.early.d",
-                    "{'stream_name':'early','config':{'durable_name':'d','deliver_subject':'late.in','ack_policy':'none'}}");
+                    "CONSUMER.CREATE." + early + ".d",
+                    "{'stream_name':'%s','config':{'durable_name':'d','deliver_subject':'%s.in','ack_policy':'none'}}"
+                            .formatted(early, late));
 
-            observer.require("STREAM.CREATE.late", "{'name':'late','subjects':['late.>'],'num_replicas':3}");
+            observer.require(
+                    "STREAM.CREATE." + late,
+                    "{'name':'%s','subjects':['%<s.>'],'num_replicas':3%s}".formatted(late, more));
 
-            observer.await("STREAM.INFO.late", "/state/messages", 1);
+            observer.await("STREAM.INFO." + late, "/state/messages", 1);
         }
     }
 
