@@ -18,6 +18,7 @@ import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.egress.WebhookUrl;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.text.WorkerSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -274,16 +275,11 @@ final class Definitions {
     }
 
     private static String duration(String field, String given, Duration max) {
-        Duration value;
-        try {
-            value = Durations.parse(required(field, given, MAX_NAME_BYTES));
-        } catch (IllegalArgumentException malformed) {
-            throw Fields.invalid(field, given.strip() + " is not a duration with a unit, such as 30s or 2m");
-        }
+        Duration value = WorkerSettings.time(required(field, given, MAX_NAME_BYTES));
         check(
-                value.toSeconds() >= 1 && value.compareTo(max) <= 0,
+                value != null && value.toSeconds() >= 1 && value.compareTo(max) <= 0,
                 field,
-                "from 1s to " + Durations.format(max.toNanos()));
+                "a time from 1s to " + Durations.format(max.toNanos()) + " with its unit, such as 30s or 2m");
         return Durations.format(value.toNanos());
     }
 

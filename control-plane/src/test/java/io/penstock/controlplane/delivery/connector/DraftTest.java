@@ -142,7 +142,7 @@ class DraftTest {
         Settings hook = Draft.of(null, json("""
                 {name: 'n', type: 'webhook_out', stream: 'S', on_error: 'dead_letter', dead_letter_subject: 'dead',
                  secrets: {signing_secret: 'whsec_AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA'},
-                 webhook: {url: 'https://a.test/x', concurrency: 2, max_attempts: 3, retry_delays: [' 90s', '1h'], timeout: '300s'}}""")).unsealed();
+                 webhook: {url: 'https://a.test/x', concurrency: 2, max_attempts: 3, retry_delays: [' 90s', '1 Hour'], timeout: '5 minutes'}}""")).unsealed();
         assertThat(Draft.of(hook, json("{name: 'm'}")).settings().definition().webhook())
                 .isEqualTo(new Definition.Webhook("https://a.test", 2, null, 3, List.of("1m30s", "1h"), "5m"));
         Map.of(

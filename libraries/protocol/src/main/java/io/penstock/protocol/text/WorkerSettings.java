@@ -109,8 +109,8 @@ public final class WorkerSettings {
                 .toList();
     }
 
-    /** Returns null unless the text is a time of at most 24 hours. */
-    private static Duration time(String text) {
+    /** Returns null unless the text is a time of at most 24 hours, such as {@code 90s} or {@code 2 minutes}. */
+    public static Duration time(String text) {
         String plain = text.replaceAll("\\h", " ").toLowerCase(Locale.ROOT);
         try {
             Duration time = Durations.parseTyped(UNIT_WORD.matcher(plain).replaceAll("$1$2$3$4"));
