@@ -7,7 +7,7 @@ Usage: ./penstock bench NAME [ARGS]      NAME --help says what it measures, and 
 
 Measures whole processes, many of them beside a real nats-server. It needs a quiet machine.
 
-  throughput and latency   core js shapes reading cluster distance latency edge mqtt schemas connectors
+  throughput and latency   core js shapes reading cluster distance latency edge mqtt schemas jobs connectors
   size and isolation       scale sizes large-stream archive memory neighbours fleet
   starts and recovery      start recovery catch-up restarts failover
   the services             tenants identities export billing console terraform

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Sourced by ./penstock: the connectors' benchmark and chaos run. Both are classes in that module's test sources.
+# Sourced by ./penstock: the connectors' benchmark and chaos run. They are classes in that module's test sources.
 
 # Sets LOAD_PROPERTIES from the command line, or exits. $1: the usage text, which lists the options; the rest are arguments.
 read_load_options() {
@@ -22,7 +22,7 @@ read_load_options() {
   done
 }
 
-# $1: the class; $2: options of its JVM.
+# $1: the classes; $2: options of its JVM.
 run_load() {
   install_kafka
   build_server
@@ -38,10 +38,11 @@ bench_connectors() {
 Runs each Kafka connector and a plain copy loop in turn, in one JVM with 256 MiB of heap. The aim is
 0.8 of the loop's rate. The loops have the same windows, but no headers, saved positions or
 transactions. kafka_out is slower, since it pulls, commits and acknowledges each batch in turn.
+Then a webhook works with and without a failing and a slow job; the aim is 1.2 times the time.
 Needs 6 GiB in the temporary folder." "$@"
   # The testkit would run the node with assertions.
   export PENSTOCK_JAVA_OPTS="-da:io.penstock... ${PENSTOCK_JAVA_OPTS:-}"
-  run_load ConnectorsBench "-Xmx256m -XX:MaxDirectMemorySize=64m -XX:+ExitOnOutOfMemoryError"
+  run_load ConnectorsBench,WebhookBench "-Xmx256m -XX:MaxDirectMemorySize=64m -XX:+ExitOnOutOfMemoryError"
 }
 
 chaos_connectors() {

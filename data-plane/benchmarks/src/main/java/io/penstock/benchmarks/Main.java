@@ -7,6 +7,7 @@ import io.penstock.benchmarks.core.CoreCommand;
 import io.penstock.benchmarks.distance.DistanceCommand;
 import io.penstock.benchmarks.edge.EdgeCommand;
 import io.penstock.benchmarks.fleet.FleetCommand;
+import io.penstock.benchmarks.jobs.JobsCommand;
 import io.penstock.benchmarks.js.JetStreamCommand;
 import io.penstock.benchmarks.largestream.LargeStreamCommand;
 import io.penstock.benchmarks.latency.LatencyCommand;
@@ -44,6 +45,7 @@ import picocli.CommandLine.Command;
             NeighboursCommand.class,
             FleetCommand.class,
             SchemasCommand.class,
+            JobsCommand.class,
             MemoryCommand.class,
             ScaleCommand.class,
             StartCommand.class,

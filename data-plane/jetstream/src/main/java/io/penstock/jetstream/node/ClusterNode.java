@@ -9,7 +9,6 @@ import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
-import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.LoggedEvents;
 import io.penstock.jetstream.api.cluster.MetadataStreams;
 import io.penstock.jetstream.api.request.AuditEvents;
