@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subjects pass between two consumers of a work queue, which may have a mirror that copies nothing.
- * No job is with two workers, and each is done once in the end. */
+ * No job is with two workers, no consumer gives a key more than its limit, and each job is done once in the end. */
 @Tag("generated")
 class TakeoverSimulationTest {
     private static final int SUBJECTS = 4;
@@ -37,6 +37,7 @@ class TakeoverSimulationTest {
         private final List<Message> running = new ArrayList<>();
         private final Set<String> done = new HashSet<>();
         private final Random random;
+        private final int mostOfAKey;
         private final String settings;
         private final boolean copied;
         private int published;
@@ -44,6 +45,7 @@ class TakeoverSimulationTest {
         Run(int seed) {
             random = new Random(seed);
             copied = seed % 4 < 2;
+            mostOfAKey = seed % 2 == 0 ? Integer.MAX_VALUE : seed % 3 == 0 ? 2 : 1;
             String limit = seed % 3 == 0 ? ",'penstock.key_limit':'2'" : "";
             settings = "'ack_wait':" + 3600 * SECOND
                     + (seed % 2 == 0 ? "" : ",'metadata':{'penstock.key_token':'2'" + limit + "}");
@@ -99,6 +101,11 @@ class TakeoverSimulationTest {
             for (Message job : workers.get(consumer).fetch(1 + random.nextInt(3))) {
                 assertThat(done).doesNotContain(job.payload());
                 assertThat(TestingWorker.payloads(running)).doesNotContain(job.payload());
+                assertThat(running)
+                        .as("other jobs of its key when %s came", job.reply())
+                        .filteredOn(other -> other.subject().equals(job.subject())
+                                && other.reply().startsWith("$JS.ACK.Q.c" + consumer))
+                        .hasSizeLessThan(mostOfAKey);
                 running.add(job);
             }
         }
