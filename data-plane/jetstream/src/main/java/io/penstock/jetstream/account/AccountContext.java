@@ -171,6 +171,11 @@ public final class AccountContext {
                 && (limits == null || !limits.regions().local());
     }
 
+    /** Whether one of the regions that it spans still has a node of 0.6.0. */
+    public boolean spansOlderRegion() {
+        return spansRegions() && node().hasOlderRegion();
+    }
+
     /** The account's streams in other regions. */
     public RemoteStreams remote() {
         return spansRegions() ? shared.remote() : RemoteStreams.LOCAL;

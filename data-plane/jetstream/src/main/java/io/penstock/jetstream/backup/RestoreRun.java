@@ -16,9 +16,11 @@ import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
@@ -26,11 +28,14 @@ import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -209,9 +214,13 @@ final class RestoreRun {
     private byte[] verify(Archive archive, StreamConfig config) throws IOException, InterruptedException {
         RestoredStream rest =
                 new RestoredStream(account.name(), config, control.loop().now());
-        rest.safeRules(
-                onLoop(group.loopContext(), done -> done.complete(group.supports(ClusterFeature.SAFE_DEFAULTS))));
-        archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
+        boolean upgraded =
+                onLoop(group.loopContext(), done -> done.complete(group.supports(ClusterFeature.SAFE_DEFAULTS)));
+        rest.safeRules(upgraded);
+        boolean olderRegion = onLoop(control, done -> done.complete(account.spansOlderRegion()));
+        Function<ConsumerConfig, Optional<ConsumerConfig>> rules =
+                upgraded && !olderRegion ? terms.rules() : terms.rules().andThen(RestoreRun::checkForOlderNodes);
+        archive.verify(config, rest, rules, terms.consumers(), RestoreRun::size);
         byte[] end = archive.end(rest, config);
         if (end.length > StreamCopy.MAX_REST_BYTES) {
             requireMemory(rest.memoryBytes());
@@ -220,6 +229,11 @@ final class RestoreRun {
         requireMemory(end.length + (inMemory ? archive.bytes() : 0));
         takeRoom(archive.bytes(), rest.consumers());
         return end;
+    }
+
+    private static Optional<ConsumerConfig> checkForOlderNodes(Optional<ConsumerConfig> restored) {
+        restored.ifPresent(consumer -> ConsumerFeatures.checkForOlderNodes(consumer, Map.of()));
+        return restored;
     }
 
     private void requireMemory(long bytes) throws RefusedException {

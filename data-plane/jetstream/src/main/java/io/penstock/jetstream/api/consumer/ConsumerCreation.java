@@ -241,7 +241,7 @@ public final class ConsumerCreation {
     /** Whether a node of 0.6.0 may come to lead the consumer, here or after a failover. */
     private static boolean hasOlderNodes(StreamLeader stream) {
         return !stream.group().supports(ClusterFeature.SAFE_DEFAULTS)
-                || (stream.account().spansRegions() && stream.account().node().hasOlderRegion());
+                || stream.account().spansOlderRegion();
     }
 
     private static boolean isUnchanged(ConsumerState existing, ConsumerConfig next) {
