@@ -214,6 +214,24 @@ class KeyTurnsTest {
     }
 
     @Test
+    void retriesAmongManyWaitingMessagesAreFoundInFewPasses() {
+        declare(0, "");
+        publishMany("a", 40_000);
+        publishKeys(50);
+        List<Message> jobs = worker.fetch(99);
+        for (int i = 0; i < jobs.size(); i++) {
+            node.send(jobs.get(i).reply(), null, "-NAK " + (1_000 + 4 * i) + "ms");
+        }
+        List<Long> times = new ArrayList<>();
+        node.client.subscribe("in", _ -> times.add(node.loop.steady()));
+        node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", "in", "99");
+        node.loop.advance(SECOND + SECOND / 4);
+
+        assertThat(times).hasSize(51);
+        assertThat(times.stream().distinct().count()).isLessThan(20);
+    }
+
+    @Test
     void aRetryGoesWhileTheWindowIsFull() {
         declare(0, "'max_ack_pending':2,");
         publish("a1", "a2", "b1", "c1");

@@ -25,6 +25,11 @@ public final class AckDeadlines {
     private static final int SCANNED_PER_SLICE = 16_384;
     private static final int OVERDUE_PER_SLICE = 1_024;
 
+    /** A consumer with keys has few deadlines among many messages, so it rests so long after a pass, for each message. */
+    private static final long REST_NANOS = 500;
+
+    private static final long LONGEST_REST_NANOS = 200_000_000L;
+
     private final ConsumerContext context;
     private final ProgressWriter progress;
     private final LongConsumer overdue;
@@ -37,6 +42,9 @@ public final class AckDeadlines {
 
     /** The earliest deadline that the pass has seen or was told of. */
     private long earliest = Long.MAX_VALUE;
+
+    /** No pass begins before this time. */
+    private long restsUntil = Long.MIN_VALUE;
 
     /** @param overdue is told the sequence of each such delivery */
     AckDeadlines(ConsumerContext context, ProgressWriter progress, LongConsumer overdue) {
@@ -68,8 +76,9 @@ public final class AckDeadlines {
     void watch(long at) {
         if (cursor != 0) {
             earliest = Math.min(earliest, at);
-        } else if (running && at < timerAt) {
-            schedule(at, Math.max(GRAIN, at - context.loop().steady()));
+        } else if (running && Math.max(at, restsUntil) < timerAt) {
+            long begin = Math.max(at, restsUntil);
+            schedule(begin, Math.max(GRAIN, begin - context.loop().steady()));
         }
     }
 
@@ -122,6 +131,9 @@ public final class AckDeadlines {
             }
             return due.size() < OVERDUE_PER_SLICE;
         });
+        if (cursor == 0 && progress.features().keyToken() > 0) {
+            restsUntil = now + Math.min(progress.live().pending().size() * REST_NANOS, LONGEST_REST_NANOS);
+        }
         due.forEachOrderedLong(overdue);
         if (cursor == 0) {
             endPass(earliest);
