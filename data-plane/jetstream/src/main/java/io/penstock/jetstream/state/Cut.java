@@ -149,6 +149,7 @@ public final class Cut {
      * @param base null when the standby has no cut of this leader
      * @param missed see {@link Deletions#missed}
      * @param lastId see {@link #lastIdOf}
+     * @param pendingChanges see {@link CutConsumers#write}
      */
     public Supplier<byte[]> since(
             Cut base,
@@ -156,7 +157,8 @@ public final class Cut {
             byte[] removals,
             Map<String, Long> missed,
             long lastId,
-            boolean allConsumers) {
+            boolean allConsumers,
+            boolean pendingChanges) {
         String lastMessageId = stream.messages().lastMessageId();
         Consumer<ByteWriter> ids = stream.intake().dedupe().freezeAfter(lastId);
         byte[] unfinished = unfinished(stream);
@@ -174,7 +176,7 @@ public final class Cut {
         }
         return () -> {
             ByteWriter out = head.write(new ByteWriter(1024));
-            CutConsumers.write(base == null || allConsumers ? null : base.durables(), durables(), out);
+            CutConsumers.write(base == null || allConsumers ? null : base.durables(), durables(), pendingChanges, out);
             out.block(base != null && base.config.equals(config) ? new byte[0] : JetStreamJson.write(config));
             ids.accept(out.block(removals).text(lastMessageId));
             out.bool(base == null);

@@ -100,9 +100,10 @@ final class StreamConsumers {
         for (String name : cut.changed().keySet()) {
             ConsumerState own = table.get(name);
             String obstacle = own != null && own.origin() == null ? ConsumerCopy.NAME_TAKEN : refused.get(name);
-            standby.missConsumer(name, obstacle);
-            if (obstacle == null) {
-                ConsumerState copy = cut.decode(name, own == null ? table.nextId() : own.id(), stream.safeRules());
+            int id = own == null ? table.nextId() : own.id();
+            ConsumerState copy = obstacle == null ? cut.nextCopy(name, own, id, stream.safeRules()) : null;
+            standby.missConsumer(name, obstacle == null && copy == null ? "its copy is out of date" : obstacle);
+            if (copy != null) {
                 String known = copy.origin() == null
                         ? standby.config().name()
                         : copy.origin().streamName();

@@ -204,7 +204,8 @@ final class CutFeed {
                         removed,
                         base == null ? missed : Map.of(),
                         request.lastId(),
-                        request.allConsumers()));
+                        request.allConsumers(),
+ request.pendingChanges()));
         offered = new Offered(cut, removed.length, reader);
         return new CutAnswer.Offer(
                 heldNanos,

@@ -130,7 +130,11 @@ final class CutTaker {
                 state.config() == null ? CutRequest.UNKNOWN : state.seen(StateKind.DELETIONS),
                 // Jobs also pass through an origin before its standby's first cut.
                 state.cut().id() == 0 ? 0 : state.seen(StateKind.RECEIVERS),
-                RemovalFeeds.confirmedOfOrigin(stream));
+                RemovalFeeds.confirmedOfOrigin(stream),
+                // A promotion has no later cut that could mend a copy.
+                urgency != Urgency.PROMOTION
+                        && state.missingConsumers().isEmpty()
+                        && stream.group().supports(ClusterFeature.SAFE_DEFAULTS));
         Asked asked = new Asked(round, urgency, request, loop.now());
         round.ask(FailoverRequests.cut(request), ANSWER_NANOS, answer -> answered(asked, answer));
     }

@@ -18,6 +18,7 @@ import java.util.TreeMap;
  * @param receivers the same for its hand-overs
  * @param erasures how many of the origin's erasures each mirror of the standby has applied. An earlier release neither sends nor
  *     reads them
+ * @param pendingChanges whether the standby can take the changes of a consumer's pending set; false from an earlier release
  */
 public record CutRequest(
         String standby,
@@ -29,7 +30,8 @@ public record CutRequest(
         boolean urgent,
         long deletions,
         long receivers,
-        Map<String, Long> erasures) {
+        Map<String, Long> erasures,
+        boolean pendingChanges) {
     /** The deletions of a standby that has no cut yet. */
     public static final long UNKNOWN = Long.MAX_VALUE;
 
@@ -45,7 +47,7 @@ public record CutRequest(
         out.text(standby).int64(session).int64(cut).varint(last).varint(lastId);
         out.bool(allConsumers).bool(urgent).varint(deletions).varint(receivers).varint(erasures.size());
         erasures.forEach((mirror, count) -> out.text(mirror).varint(count));
-        return out;
+        return out.bool(pendingChanges);
     }
 
     public static CutRequest read(ByteReader in) {
@@ -59,7 +61,8 @@ public record CutRequest(
                 in.bool(),
                 in.varint(),
                 in.varint(),
-                readErasures(in));
+                readErasures(in),
+ in.hasMore() && in.bool());
     }
 
     private static Map<String, Long> readErasures(ByteReader in) {

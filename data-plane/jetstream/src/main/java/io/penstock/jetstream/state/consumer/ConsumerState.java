@@ -228,7 +228,7 @@ public final class ConsumerState {
         }
         // This may be a snapshot, which another thread must not copy.
         ByteWriter out = new ByteWriter(512);
-        encode(out);
+        encode(out, pending);
         ConsumerState rewound = decode(new ByteReader(out.toBytes()));
         rewound.reset(Math.min(earlier.next(), ackFloorStream() + 1));
         return rewound;
@@ -624,12 +624,12 @@ public final class ConsumerState {
         return new ConsumerState(this);
     }
 
-    void encode(ByteWriter out) {
+    void encode(ByteWriter out, PendingSet listed) {
         out.varint(id).text(name).varint(created).block(JetStreamJson.write(config));
-        encodeProgress(out);
+        encodeProgress(out, listed);
     }
 
-    void encodeProgress(ByteWriter out) {
+    void encodeProgress(ByteWriter out, PendingSet listed) {
         boolean extended = pending.waiting() > 0 || deadLetters != null;
         out.varint(startSequence).varint(deliveredConsumer).varint(deliveredStream);
         out.varint(deliveredAt).varint(ackedAt).varint(redelivered);
@@ -644,7 +644,7 @@ public final class ConsumerState {
         if (exhausted != null) {
             givenUpFrom(0).forEach(out::varint);
         }
-        pending.encode(out);
+        listed.encode(out);
         if (extended) {
             out.varint(highestDelivered()).bool(deadLetters != null);
             if (deadLetters != null) {

@@ -326,7 +326,7 @@ public final class ConsumerTable {
 
     private static long digestOf(ConsumerState consumer) {
         ByteWriter progress = new ByteWriter(64);
-        consumer.encodeProgress(progress);
+        consumer.encodeProgress(progress, consumer.pending());
         CRC32C crc = new CRC32C();
         crc.update(progress.array(), 0, progress.length());
         return consumer.name().hashCode() * 31L + crc.getValue();
@@ -348,7 +348,10 @@ public final class ConsumerTable {
         int frozenNextId = nextId;
         return out -> {
             out.varint(frozenNextId).varint(frozen.size());
-            frozen.forEach(consumer -> (withProgress ? consumer : fresh(consumer)).encode(out));
+            for (ConsumerState consumer : frozen) {
+                ConsumerState written = withProgress ? consumer : fresh(consumer);
+                written.encode(out, written.pending());
+            }
         };
     }
 

@@ -311,6 +311,28 @@ public final class PendingSet {
         }
     }
 
+    /** Whether the rows are as {@link #encode} writes them, which those of a leader's copy are not. */
+    boolean isPlain() {
+        return shift == 0 && queued == 0;
+    }
+
+    /** Both sets must be {@linkplain #isPlain plain} and not empty. */
+    void writeChanges(PendingSet base, ByteWriter out) {
+        rows.writeChanges(base.rows, out);
+    }
+
+    /** Becomes the set whose changes from {@code base} these are. */
+    void takeChanges(PendingSet base, ByteReader in) {
+        rows = base.rows.copy();
+        waiting = base.waiting;
+        LongTable.readChanges(in, (present, sequence, consumerSequence) -> {
+            remove(sequence);
+            if (present) {
+                add(sequence, consumerSequence, in.varint(), in.varint(), in.varint());
+            }
+        });
+    }
+
     void decode(ByteReader in) {
         long count = in.varint();
         for (long i = 0; i < count; i++) {

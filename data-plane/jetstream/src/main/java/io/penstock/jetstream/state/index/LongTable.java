@@ -85,12 +85,11 @@ public final class LongTable {
     }
 
     /**
-     * Writes how a table of one or two columns differs from an earlier copy. Pages that both share are not read.
+     * Writes how the table differs from an earlier copy. Pages that both share are not read.
      *
      * @param base null to write all rows
      */
     public void writeChanges(LongTable base, ByteWriter out) {
-        assert width <= 2;
         int at = first();
         int old = base == null ? NONE : base.first();
         while (at != NONE || old != NONE) {
@@ -103,8 +102,11 @@ public final class LongTable {
             }
             if (order > 0) {
                 out.u8(REMOVED).varint(base.get(old, 0)).varint(base.second(old));
-            } else if (order < 0 || second(at) != base.second(old)) {
+            } else if (order < 0 || differs(at, base, old)) {
                 out.u8(PUT).varint(get(at, 0)).varint(second(at));
+                for (int column = 2; column < width; column++) {
+                    out.varint(get(at, column));
+                }
             }
             at = order <= 0 ? next(at) : at;
             old = order >= 0 ? base.next(old) : old;
@@ -112,10 +114,20 @@ public final class LongTable {
         out.u8(END);
     }
 
+    private boolean differs(int position, LongTable base, int old) {
+        for (int column = 1; column < width; column++) {
+            if (get(position, column) != base.get(old, column)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private long second(int position) {
         return width == 1 ? 0 : get(position, 1);
     }
 
+    /** For a row that is present, {@code changes} itself reads the columns behind the second from {@code in}. */
     public static void readChanges(ByteReader in, Changes changes) {
         for (int mark = in.u8(); mark != END; mark = in.u8()) {
             changes.row(mark == PUT, in.varint(), in.varint());
