@@ -22,7 +22,9 @@ import java.util.Map;
 @ApplicationScoped
 class ConsumerMoves {
     private static final int PENDING_PAGE = 1_000;
-    private static final int MAX_PENDING_PAGES = 100;
+
+    /** Enough for a consumer with keys at its bounds of waiting messages and retries. */
+    private static final int MAX_PENDING_PAGES = 400;
 
     private final JetStream jetStream;
     private final StreamScans scans;

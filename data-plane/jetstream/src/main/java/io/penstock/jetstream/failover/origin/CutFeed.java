@@ -205,7 +205,7 @@ final class CutFeed {
                         base == null ? missed : Map.of(),
                         request.lastId(),
                         request.allConsumers(),
- request.pendingChanges()));
+                        request.pendingChanges()));
         offered = new Offered(cut, removed.length, reader);
         return new CutAnswer.Offer(
                 heldNanos,

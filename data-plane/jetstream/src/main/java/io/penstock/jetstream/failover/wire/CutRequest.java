@@ -62,7 +62,7 @@ public record CutRequest(
                 in.varint(),
                 in.varint(),
                 readErasures(in),
- in.hasMore() && in.bool());
+                in.hasMore() && in.bool());
     }
 
     private static Map<String, Long> readErasures(ByteReader in) {

@@ -28,7 +28,8 @@ public record CutConsumers(boolean whole, Map<String, byte[]> changed, List<Stri
      * @param before null to write all
      * @param pendingChanges whether the standby can take the changes of a pending set
      */
-    public static void write(Map<String, ConsumerState> before, Map<String, ConsumerState> now, boolean pendingChanges, ByteWriter out) {
+    public static void write(
+            Map<String, ConsumerState> before, Map<String, ConsumerState> now, boolean pendingChanges, ByteWriter out) {
         out.bool(before == null);
         now.forEach((name, consumer) -> {
             if (before == null || before.get(name) != consumer) {
