@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 
 /**
@@ -14,6 +16,9 @@ import java.util.Set;
  */
 final class ChangeAllowance {
     static final int PER_HOUR = 1_000;
+
+    /** As many as one node keeps of all kinds. */
+    static final int MAX_COUNTED_IDS = 3 * PER_HOUR;
 
     private static final Duration WINDOW = Duration.ofHours(1);
     private static final Duration REPORT_GAP = Duration.ofMinutes(1);
@@ -26,23 +31,31 @@ final class ChangeAllowance {
 
     private final Map<Kind, Integer> taken = new EnumMap<>(Kind.class);
     private final Set<String> admitted = new HashSet<>();
+
+    /** The ids of the last changes that were only counted. */
+    private final SequencedSet<String> counted = new LinkedHashSet<>();
+
     private Instant windowEnd = Instant.MIN;
     private Instant nextReport = Instant.MIN;
     private long dropped;
 
-    /** Whether the change is to be recorded. A new leader's repeat of one is ignored, and any other is counted as dropped. */
+    /** Whether the change is to be recorded. A node's repeat of one is ignored, and any other is counted as dropped. */
     boolean admit(ClientChange change) {
         if (!change.time().isBefore(windowEnd)) {
             windowEnd = change.time().plus(WINDOW);
             taken.clear();
             admitted.clear();
         }
-        if (admitted.contains(change.id())) {
+        if (admitted.contains(change.id()) || counted.contains(change.id())) {
             return false;
         }
         Kind kind = kind(change);
         if (taken.getOrDefault(kind, 0) == PER_HOUR) {
             drop(Math.max(1, change.dropped()));
+            counted.add(change.id());
+            if (counted.size() > MAX_COUNTED_IDS) {
+                counted.removeFirst();
+            }
             return false;
         }
         taken.merge(kind, 1, Integer::sum);

@@ -48,7 +48,7 @@ class ChangeAllowanceTest {
     }
 
     @Test
-    void anEventThatANewLeaderRepeatsCountsOnce() {
+    void anEventThatANodeRepeatsCountsOnce() {
         ClientChange repeated = change("stream.create", START);
         assertThat(allowance.admit(repeated)).isTrue();
         var _ = allowance.admit(repeated);
@@ -57,6 +57,21 @@ class ChangeAllowanceTest {
                 .isEqualTo(ChangeAllowance.PER_HOUR - 1);
         var _ = allowance.admit(repeated);
         assertThat(allowance.report(START)).isEmpty();
+    }
+
+    @Test
+    void aDroppedEventThatSeveralNodesSendIsCountedOnceUntilItsIdIsDisplaced() {
+        var _ = admitted("stream.create", ChangeAllowance.PER_HOUR, START);
+        ClientChange repeated = change("stream.create", START);
+        var _ = allowance.admit(repeated);
+        var _ = admitted("stream.create", ChangeAllowance.MAX_COUNTED_IDS - 1, START);
+        var _ = allowance.admit(repeated);
+        assertThat(allowance.report(START).orElseThrow().dropped()).isEqualTo(ChangeAllowance.MAX_COUNTED_IDS);
+
+        var _ = admitted("stream.create", 1, START);
+        var _ = allowance.admit(repeated);
+        assertThat(allowance.report(START.plusSeconds(60)).orElseThrow().dropped())
+                .isEqualTo(2);
     }
 
     @Test
