@@ -82,6 +82,11 @@ public final class TestingGroupLoop implements GroupLoop {
         now = end;
     }
 
+    /** How many timers are set, with cancelled ones that are not yet due. */
+    public int timers() {
+        return timers.size();
+    }
+
     private static final class TestingTimer implements Timer, Comparable<TestingTimer> {
         private final long deadline;
         private final long order;

@@ -86,6 +86,9 @@ public final class TestingMembers {
     /** The real folder in which those nodes gather the archive of a restore. */
     public Path staging = Path.of("unused");
 
+    /** The account's limits on nodes that start from now on. */
+    public JetStreamLimits limitsAtStart = TestingSimNode.UNLIMITED;
+
     /** One node's present life, with a control loop and three group loops. */
     public final class Member {
         public final String name;
@@ -148,7 +151,7 @@ public final class TestingMembers {
             hosts.control().loop().execute(() -> {
                 var _ = cluster.start().thenRun(() -> {
                     hosts.serve();
-                    hosts.enable("A", router.client(name), TestingSimNode.UNLIMITED);
+                    hosts.enable("A", router.client(name), limitsAtStart);
                 });
             });
             cluster.serveSystem(system.client(name));

@@ -10,7 +10,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** Routing of one account between nodes and clients, in the test's own thread; nodes can vanish or be cut off. */
@@ -41,14 +43,27 @@ public final class TestingRouter {
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
     private final Set<String> cutOff = new HashSet<>();
+    private final Map<String, TestingAuditReader> auditReaders = new TreeMap<>();
 
     /** A client at a node; the name of no node stands for clients outside. */
     public InternalClient client(String node) {
         return new Client(node);
     }
 
+    /** The node that sends an audit event gets its confirmation at once. This confirms all events to the others that wait. */
+    public void confirmAuditEvents() {
+        auditReaders.values().stream()
+                .filter(TestingAuditReader::isAwaited)
+                .forEach(reader -> systemEvents.forEach(reader::store));
+    }
+
+    private TestingAuditReader auditReader(String node) {
+        return auditReaders.computeIfAbsent(node, _ -> new TestingAuditReader());
+    }
+
     /** The node died: its subscriptions go with it. */
     public void drop(String node) {
+        auditReaders.remove(node);
         changing(() -> {
             subs.removeIf(sub -> sub.node.equals(node));
             watches.removeIf(watch -> watch.node.equals(node));
@@ -108,7 +123,6 @@ public final class TestingRouter {
     }
 
     private final class Client implements InternalClient {
-        private final TestingAuditReader auditReader = new TestingAuditReader();
         private final String node;
 
         Client(String node) {
@@ -205,13 +219,13 @@ public final class TestingRouter {
                 return false;
             }
             systemEvents.add(TestingSimNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
-            auditReader.heard(systemEvents.getLast());
+            auditReader(node).heard(systemEvents.getLast());
             return true;
         }
 
         @Override
         public InternalSubscription subscribeSystem(String suffix, InternalHandler handler) {
-            return auditReader.subscribe(handler);
+            return auditReader(node).subscribe(handler);
         }
     }
 }

@@ -49,7 +49,7 @@ public final class AccountContext {
         restriction = limits.restriction();
         bound = limits.bound();
         quotas.limitsChanged();
-        shared.audit().beginRetries(this);
+        shared.audit().accountEnabled(this);
     }
 
     /** Sends an answer or a status at the end of the turn. */

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * Publishes one account's audit events. Those of a managed account stay here and in the {@link AuditSpool} until
- * account-service confirms that it has stored them. Events from before a start wait until the account is enabled or
- * closed. Any loop.
+ * account-service confirms that it has stored them, on every node that has applied their change. Events from before a
+ * start wait until the account is enabled or closed. Any loop.
  */
 public final class AuditOutbox {
     static final String SUBJECT = "JS.AUDIT";
@@ -27,6 +27,9 @@ public final class AuditOutbox {
     /** How long an answer waits for its event. Account-service confirms once a second, and a client may give up after two. */
     static final long SAVE_NANOS = 1_500_000_000L;
 
+    /** A batch takes events for this long, so that its last one still has time to be confirmed. */
+    static final long BATCH_NANOS = 100_000_000L;
+
     /** Room beyond the account's share of memory, since an account at its bound is refused a lot. */
     private static final int RESERVE_BYTES = 16 << 10;
 
@@ -36,13 +39,33 @@ public final class AuditOutbox {
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long TURN_NANOS = 10_000_000L;
 
+    /** Events that no other node has and that share a write. */
+    private static final class Batch {
+        final CompletableFuture<Boolean> written;
+        final long began;
+
+        /** Completes when the answers behind the batch may go. */
+        final CompletableFuture<Void> safe = new CompletableFuture<>();
+
+        int unconfirmed;
+
+        Batch(CompletableFuture<Boolean> written, long began) {
+            this.written = written;
+            this.began = began;
+        }
+
+        boolean takes(CompletableFuture<Boolean> write, long now) {
+            return written == write && !safe.isDone() && now - began < BATCH_NANOS;
+        }
+    }
+
     private final MemoryLedger.Share memory;
     private final AuditSpool spool;
 
     /** The events that nobody has heard, by id. A start can find one both in the spool and in a log. */
     private final SequencedMap<String, AuditEvent> held = new LinkedHashMap<>();
 
-    private final UnconfirmedEvents unconfirmed = new UnconfirmedEvents(this, this::release);
+    private final UnconfirmedEvents unconfirmed;
 
     private final Map<Kind, Integer> counts = new HashMap<>();
     private long charged;
@@ -52,15 +75,18 @@ public final class AuditOutbox {
     /** Whether the account was managed when the retries began. Another account's events get one attempt. */
     private boolean managed;
 
-    /** For each event that no other node has: completes when the answers behind it may go. */
-    private final IdentityHashMap<AuditEvent, CompletableFuture<Void>> awaited = new IdentityHashMap<>();
+    private final IdentityHashMap<AuditEvent, Batch> awaited = new IdentityHashMap<>();
 
-    /** Completes when the answers that wait for those events were released, in their order. */
+    /** The newest, or null. */
+    private Batch batch;
+
+    /** Completes when the answers that wait for batches were released, in their order. */
     private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
 
     AuditOutbox(MemoryLedger.Share memory, AuditSpool spool) {
         this.memory = memory;
         this.spool = spool;
+        this.unconfirmed = new UnconfirmedEvents(this, spool, this::release);
     }
 
     /** An event with the fields that all have. */
@@ -71,7 +97,7 @@ public final class AuditOutbox {
     }
 
     /** Whether an event of this account would have to wait for a subscriber now. */
-    static boolean lacksSubscriber(AccountContext account) {
+    private static boolean lacksSubscriber(AccountContext account) {
         return account.client() != null
                 && account.isManaged()
                 && !account.client().hasSystemInterest(SUBJECT);
@@ -82,8 +108,46 @@ public final class AuditOutbox {
         publish(account, event, false);
     }
 
+    /** Takes the event of a change that a replicated log has applied on this node. On the loop of {@code account}. */
+    public void applied(AccountContext account, AuditEvent event, boolean leading) {
+        if (leading) {
+            publish(account, event, true);
+        } else if (account.client() == null || account.isManaged()) {
+            keepCopy(account, event);
+        }
+    }
+
+    /**
+     * A follower takes the event as sent, so it repeats it only if no confirmation comes. The leader counts the events that
+     * are beyond the bounds.
+     */
+    private synchronized void keepCopy(AccountContext account, AuditEvent event) {
+        String id = event.id();
+        if (!has(id) && fits(event)) {
+            count(event, 1);
+            spool.addForLater(event);
+            unconfirmed.add(account, id, event);
+            watchCopies(account);
+        }
+    }
+
+    /** Copies from before the account was enabled wait for this, since only a managed account's are ever confirmed. */
+    private void watchCopies(AccountContext account) {
+        if (account.client() == null) {
+            return;
+        }
+        if (!account.isManaged()) {
+            unconfirmed.forgetUnwatched();
+            return;
+        }
+        unconfirmed.watch(account, account.client());
+        if (lacksSubscriber(account)) {
+            spool.flush();
+        }
+    }
+
     /** @param replicated whether other nodes repeat the event if this one fails */
-    synchronized void publish(AccountContext account, AuditEvent event, boolean replicated) {
+    private synchronized void publish(AccountContext account, AuditEvent event, boolean replicated) {
         InternalClient client = account.client();
         boolean direct = client != null && !isWaiting();
         boolean sent = direct && send(account, client, event.json());
@@ -91,16 +155,17 @@ public final class AuditOutbox {
             return;
         }
         String id = event.id();
-        if (held.containsKey(id) || unconfirmed.has(id)) {
+        if (has(id)) {
             return;
         }
-        if (counts.getOrDefault(event.kind(), 0) < MAX_EVENTS_OF_A_KIND && hasRoom(bytes(event))) {
+        if (fits(event)) {
             count(event, 1);
             if (account.isManaged()) {
                 save(account, event, replicated);
             }
             if (sent) {
-                unconfirmed.add(account, client, id, event);
+                unconfirmed.add(account, id, event);
+                unconfirmed.watch(account, client);
             } else {
                 held.put(id, event);
             }
@@ -115,15 +180,24 @@ public final class AuditOutbox {
         if (replicated || written.getNow(false)) {
             return;
         }
+        long now = account.loopContext().loop().steady();
+        if (batch == null || !batch.takes(written, now)) {
+            beginBatch(account, written, now);
+        }
+        batch.unconfirmed++;
+        awaited.put(event, batch);
+    }
+
+    private void beginBatch(AccountContext account, CompletableFuture<Boolean> written, long now) {
+        batch = new Batch(written, now);
+        CompletableFuture<Void> safe = batch.safe;
         boolean nobodyConfirms = lacksSubscriber(account);
-        CompletableFuture<Void> safe = new CompletableFuture<>();
         var _ = written.thenAccept(saved -> {
             if (saved || nobodyConfirms) {
                 safe.complete(null);
             }
         });
         var _ = account.loopContext().loop().schedule(SAVE_NANOS, () -> safe.complete(null));
-        awaited.put(event, safe);
         answers = CompletableFuture.allOf(answers, safe);
     }
 
@@ -160,6 +234,7 @@ public final class AuditOutbox {
 
     /** The operator has closed the account. Events that are being retried still go out; the others have no way to. */
     synchronized void accountClosed() {
+        unconfirmed.forgetUnwatched();
         if (!retrying) {
             held.values().forEach(this::release);
             held.clear();
@@ -167,8 +242,14 @@ public final class AuditOutbox {
         }
     }
 
-    /** Does nothing unless events wait and the account is enabled. On the loop of {@code account}. */
-    synchronized void beginRetries(AccountContext account) {
+    /** On the loop of {@code account}. */
+    synchronized void accountEnabled(AccountContext account) {
+        watchCopies(account);
+        beginRetries(account);
+    }
+
+    /** Does nothing unless events wait and the account is enabled. */
+    private void beginRetries(AccountContext account) {
         if (!retrying && isWaiting() && account.client() != null) {
             retrying = true;
             managed = account.isManaged();
@@ -206,7 +287,8 @@ public final class AuditOutbox {
         }
         held.pollFirstEntry();
         if (managed) {
-            unconfirmed.add(account, client, oldest.getKey(), oldest.getValue());
+            unconfirmed.add(account, oldest.getKey(), oldest.getValue());
+            unconfirmed.watch(account, client);
         } else {
             release(oldest.getValue());
         }
@@ -226,10 +308,18 @@ public final class AuditOutbox {
     private synchronized void release(AuditEvent event) {
         count(event, -1);
         spool.remove(event);
-        CompletableFuture<Void> safe = awaited.remove(event);
-        if (safe != null) {
-            safe.complete(null);
+        Batch its = awaited.remove(event);
+        if (its != null && --its.unconfirmed == 0) {
+            its.safe.complete(null);
         }
+    }
+
+    private boolean has(String id) {
+        return held.containsKey(id) || unconfirmed.has(id);
+    }
+
+    private boolean fits(AuditEvent event) {
+        return counts.getOrDefault(event.kind(), 0) < MAX_EVENTS_OF_A_KIND && hasRoom(bytes(event));
     }
 
     private void count(AuditEvent event, int sign) {

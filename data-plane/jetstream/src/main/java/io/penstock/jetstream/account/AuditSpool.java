@@ -58,11 +58,25 @@ public final class AuditSpool {
         if (file == null) {
             return CompletableFuture.completedFuture(true);
         }
-        events.add(event);
-        unwritten.add(event);
+        addForLater(event);
         CompletableFuture<Boolean> written = nextWrite;
         schedule();
         return written;
+    }
+
+    /** The next write takes the event, unless it is removed first. */
+    synchronized void addForLater(AuditEvent event) {
+        if (file != null) {
+            events.add(event);
+            unwritten.add(event);
+        }
+    }
+
+    /** Begins a write if an event waits for one. */
+    synchronized void flush() {
+        if (!unwritten.isEmpty()) {
+            schedule();
+        }
     }
 
     synchronized void remove(AuditEvent event) {

@@ -1,9 +1,11 @@
 package io.penstock.jetstream.backup;
 
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.function.Consumer;
 
 /** Where a stream that comes from a backup is to live. Called on the control loop. */
 public interface RestoreTarget {
@@ -28,6 +30,11 @@ public interface RestoreTarget {
      *
      */
     void complete(Restored restored, Outcome outcome);
+
+    /** Offers the audit event of a finished restore to a replicated log, and tells whether that has it. */
+    default void replicate(AuditEvent event, Consumer<Boolean> logged) {
+        logged.accept(false);
+    }
 
     /**
      * A stream whose messages are all in a solo log, and that is still hidden.

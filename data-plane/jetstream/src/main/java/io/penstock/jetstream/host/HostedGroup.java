@@ -2,8 +2,8 @@ package io.penstock.jetstream.host;
 
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Accounts;
-import io.penstock.jetstream.account.LoggedEvents;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.archive.Archiver;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,12 +53,12 @@ public final class HostedGroup {
     private final ReplicaComparison comparison;
     private final Archiver archiver;
     private final QuorumWatch quorum;
-    private final LoggedEvents audit;
     private final StoreFactory stores;
     private final CheckpointParts parts;
     private final RepairCounts counts;
     private final GroupRegistry registry;
     private final Accounts accounts;
+    private final Function<String, AccountContext> contexts;
 
     /** Null for a replicated group. */
     private final SoloGroups solo;
@@ -71,6 +72,7 @@ public final class HostedGroup {
     HostedGroup(GroupName name, GroupServices services, ReplicatedLog log, StoreFactory stores, CheckpointParts parts) {
         this.registry = services.groups();
         this.accounts = services.accounts();
+        this.contexts = account -> services.streams().apply(account).context();
         this.stores = stores;
         this.parts = parts;
         this.counts = services.repairCounts();
@@ -95,10 +97,6 @@ public final class HostedGroup {
                 this::transferLeadership);
         this.quorum = new QuorumWatch(
                 applier, account -> services.streams().apply(account).context().advisories());
-        this.audit = new LoggedEvents(
-                applier.loop(),
-                name.replicated(),
-                account -> services.streams().apply(account).context());
         applier.streams().storedBytes().reportTo(new NodeUsage(services.accounts()), services.loop()::defer);
     }
 
@@ -371,7 +369,6 @@ public final class HostedGroup {
                 solo.roleChanged(HostedGroup.this);
             }
             quorum.roleChanged();
-            audit.leaderChanged(leading(), !log().leader().isEmpty());
             repairs.roleChanged();
         }
 
@@ -435,7 +432,12 @@ public final class HostedGroup {
 
         @Override
         public void audited(AuditEvent event) {
-            audit.applied(event);
+            AccountContext account = contexts.apply(event.account());
+            if (solo == null) {
+                account.shared().audit().applied(account, event, leading());
+            } else {
+                account.shared().audit().publish(account, event);
+            }
         }
 
         @Override

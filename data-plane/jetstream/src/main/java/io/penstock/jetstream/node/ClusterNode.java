@@ -9,7 +9,6 @@ import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
-import io.penstock.jetstream.account.LoggedEvents;
 import io.penstock.jetstream.api.cluster.MetadataStreams;
 import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -45,6 +44,7 @@ import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.OnLoop;
@@ -99,9 +99,7 @@ public final class ClusterNode implements ClusterMember {
     private final StoreWiring stores;
     private final NodeHealth health;
     private final LeaderTransfers transfers;
-    private final LoggedEvents deletions;
     private final ClusterLeaders leaders;
-    private final LoggedEvents changes;
     private long ticks;
     private boolean stopped;
 
@@ -134,11 +132,6 @@ public final class ClusterNode implements ClusterMember {
         this.links = links;
         this.loop = control.loop();
         this.self = settings.name();
-        // Deletions have their own room, so that no flood of updates displaces them.
-        this.deletions =
-                new LoggedEvents(loop, true, account -> control.account(account).context());
-        this.changes =
-                new LoggedEvents(loop, true, account -> control.account(account).context());
         MetaStore store = new MetaStore(disk, directory);
         this.machine = new MetaMachine(loop, store, writer, new Changes());
         this.streams = new MetadataStreams(machine);
@@ -353,15 +346,20 @@ public final class ClusterNode implements ClusterMember {
             parts.balancer().streamChanged(stream);
             streams.changed(stream.account(), stream.stream());
             if (stream.request() != null && machine.state().supports(ClusterFeature.SAFE_DEFAULTS)) {
-                hosts.control().execute(() -> audit(stream));
+                audit(stream.account(), account -> AuditEvents.ofAssignment(account, stream));
             }
         }
 
-        private void audit(StreamAssignment stream) {
-            AuditEvent event = AuditEvents.ofAssignment(hosts.control().account(stream.account()), stream);
-            if (event != null) {
-                changes.applied(event);
-            }
+        /** @param eventOf gives null for a change without an event */
+        private void audit(String name, Function<HostedAccount, AuditEvent> eventOf) {
+            boolean leading = machine.leading();
+            hosts.control().execute(() -> {
+                HostedAccount account = hosts.control().account(name);
+                AuditEvent event = eventOf.apply(account);
+                if (event != null) {
+                    account.context().shared().audit().applied(account.context(), event, leading);
+                }
+            });
         }
 
         @Override
@@ -378,9 +376,8 @@ public final class ClusterNode implements ClusterMember {
         }
 
         @Override
-        public void audited(String account, byte[] event) {
-            hosts.control()
-                    .execute(() -> deletions.applied(new AuditEvent(account, AuditEvent.Kind.STREAM_DELETION, event)));
+        public void audited(AuditEvent event) {
+            audit(event.account(), _ -> event);
         }
 
         @Override
@@ -391,10 +388,6 @@ public final class ClusterNode implements ClusterMember {
         @Override
         public void role(Role role, String leader) {
             LOG.debug("metadata: {}, led by {}", role, leader.isEmpty() ? "nobody" : leader);
-            hosts.control().execute(() -> {
-                changes.leaderChanged(role == Role.LEADER, !leader.isEmpty());
-                deletions.leaderChanged(role == Role.LEADER, !leader.isEmpty());
-            });
             parts.balancer().leaderChanged();
             stores.checks().step();
             if (role == Role.LEADER) {

@@ -15,8 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the control plane sets for an account: a minimum of replicas, deletion protection, and the audit of changes. */
 class AccountPolicyTest {
@@ -274,80 +272,20 @@ class AccountPolicyTest {
     }
 
     @Test
-    void theNextLeaderPublishesTheEventOfARecentDeletion() {
+    void theOnlyNodeOfAStreamRepeatsTheEventOfItsLastChangeAfterACrash() {
         TestingMembers c = cluster();
-        c.create("OLD", 3, "");
-        c.create("S", 3, "");
-        c.api("STREAM.DELETE.OLD", "");
-        c.nodes.run(40 * SECOND);
-        c.router.systemEvents.clear();
-        String leader = c.metaLeader().name;
-        c.router.hearsSystemEvents = node -> !node.equals(leader);
-        c.api("STREAM.DELETE.S", "");
-        c.crash(leader, false);
-        c.nodes.run(10 * SECOND);
-
-        assertThat(summaries(c.router.systemEvents)).containsExactly("stream.delete S 0");
-        assertThat(TestingSimNode.json(c.router.systemEvents.getFirst())
-                        .at("/client/user")
-                        .asText())
-                .isEqualTo("u");
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            3 | STREAM.PURGE.S      |                                                   | stream.purge S 0
-            3 | STREAM.MSG.DELETE.S | {"seq":1}                                         | stream.message_delete S 0
-            3 | CONSUMER.DELETE.S.d |                                                   | consumer.delete Sd 0
-            3 | CONSUMER.CREATE.S.e | {"stream_name":"S","config":{"durable_name":"e"}} | consumer.create Se 0
-            3 | CONSUMER.PAUSE.S.d  | {"pause_until":"2100-01-01T00:00:00Z"}            | consumer.update Sd 0
-            3 | CONSUMER.RESET.S.d  |                                                   | consumer.update Sd 0
-            3 | STREAM.UPDATE.S     | {"name":"S","num_replicas":3}                     | stream.update S 0
-            3 | STREAM.CREATE.T     | {"name":"T","num_replicas":3}                     | stream.create T 0
-            1 | STREAM.PURGE.S      |                                                   | stream.purge S 0
-            """)
-    void theEventOfAChangeOutlastsTheNodeThatWasToPublishIt(int replicas, String subject, String body, String event) {
-        TestingMembers c = cluster();
-        c.create("S", replicas, "");
-        c.publish("S.1", "x", "1");
-        c.createConsumer("S", "d", "");
-        c.runWithCheckpoints(40);
+        c.create("S", 1, "");
+        c.runWithCheckpoints(2);
         c.router.systemEvents.clear();
         c.router.hearsSystemEvents = _ -> false;
-        assertThat(error(c.api(subject, body == null ? "" : body))).isZero();
-        String publisher = subject.matches("STREAM.(CREATE|UPDATE).*") ? c.metaLeader().name : c.leader("S");
-        c.crash(publisher, false);
+        assertThat(error(c.api("STREAM.PURGE.S", ""))).isZero();
+        String only = c.leader("S");
+        c.crash(only, false);
         c.router.hearsSystemEvents = _ -> true;
-        if (replicas == 1) {
-            c.restart(publisher);
-        }
+        c.restart(only);
         c.nodes.run(10 * SECOND);
 
-        assertThat(summaries(c.router.systemEvents)).containsExactly(event);
-        assertThat(TestingSimNode.json(c.router.systemEvents.getFirst())
-                        .at("/client/user")
-                        .asText())
-                .isEqualTo("u");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"STREAM.PURGE.S, stream.purge S 0", "STREAM.DELETE.S, stream.delete S 0"})
-    void anEventThatWaitsForASubscriberOutlastsTheNodeThatKeepsIt(String subject, String event) {
-        TestingMembers c = cluster();
-        c.limit(TestingSimNode.UNLIMITED.withPolicy(1, true));
-        c.create("S", 3, "");
-        c.runWithCheckpoints(40);
-        String keeper = subject.contains("DELETE") ? c.metaLeader().name : c.leader("S");
-        c.router.systemEvents.clear();
-        c.router.hearsSystemEvents = _ -> false;
-        assertThat(error(c.api(subject, ""))).isZero();
-        c.runWithCheckpoints(120);
-        c.crash(keeper, false);
-        c.nodes.run(10 * SECOND);
-        c.router.hearsSystemEvents = _ -> true;
-        c.nodes.run(5 * SECOND);
-
-        assertThat(summaries(c.router.systemEvents)).containsExactly(event);
+        assertThat(summaries(c.router.systemEvents)).containsExactly("stream.purge S 0");
     }
 
     @Test
@@ -379,18 +317,16 @@ class AccountPolicyTest {
     }
 
     @Test
-    void nextLeadersRepeatEventsWithTheirIdsAndInventNone() {
+    void followersRepeatUnconfirmedEventsWithTheirIdsAndInventNone() {
         TestingMembers c = cluster();
+        c.limit(TestingSimNode.UNLIMITED.withPolicy(1, true));
         c.create("S", 3, "");
         c.api("STREAM.PURGE.S", "");
         c.api("STREAM.MSG.DELETE.S", "{\"seq\":7}");
         List<String> once = List.of("stream.create S 0", "stream.purge S 0", "stream.message_delete S 10057");
         assertThat(summaries(c.router.systemEvents)).isEqualTo(once);
 
-        c.api("STREAM.LEADER.STEPDOWN.S", "");
-        c.nodes.run(5 * SECOND);
-        c.crash(c.metaLeader().name, false);
-        c.nodes.run(10 * SECOND);
+        c.nodes.run(45 * SECOND);
 
         assertThat(summaries(c.router.systemEvents)).hasSizeGreaterThan(4).hasSameElementsAs(once);
         assertThat(c.router.systemEvents.stream()

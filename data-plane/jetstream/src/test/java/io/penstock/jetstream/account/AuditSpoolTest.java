@@ -165,6 +165,25 @@ class AuditSpoolTest {
     }
 
     @Test
+    void theEventsOfOneWriteShareATimerUnlessThatLeavesOneNoTimeToBeConfirmed() {
+        useDisk();
+        Inbox first = refuse();
+        int timers = node.loop.timers();
+        for (int i = 0; i < 50; i++) {
+            refuse().close();
+        }
+        assertThat(node.loop.timers()).isEqualTo(timers);
+
+        node.loop.advance(AuditOutbox.BATCH_NANOS);
+        Inbox late = refuse();
+        node.loop.advance(AuditOutbox.SAVE_NANOS - 1);
+        assertThat(first.messages).hasSize(1);
+        assertThat(late.messages).isEmpty();
+        node.loop.advance(1);
+        assertThat(late.messages).hasSize(1);
+    }
+
+    @Test
     void aFloodOfRefusalsIsBoundedLeavesRoomForADeletionAndIsForgotten() {
         node.createStream("S", "");
         confirmAll();

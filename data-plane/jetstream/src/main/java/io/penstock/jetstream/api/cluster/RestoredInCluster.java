@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.catalog.ChangeQueue;
 import io.penstock.jetstream.api.catalog.RegionChecks;
@@ -16,6 +17,7 @@ import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.config.ListRules;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
@@ -23,6 +25,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A cluster takes in a stream from a backup. The metadata's leader gathers it in the log only that node has, unknown to
@@ -109,6 +112,25 @@ final class RestoredInCluster implements RestoreTarget {
                 account,
                 () -> new RestoreEnd(this, outcome, free, () -> takeIn(restored, outcome))
                         .take(host.context(), restored));
+    }
+
+    @Override
+    public void replicate(AuditEvent event, Consumer<Boolean> logged) {
+        if (!machine.state().supports(ClusterFeature.SAFE_DEFAULTS)) {
+            logged.accept(false);
+            return;
+        }
+        machine.propose(List.of(new MetaRecord.Audited(event)), new MetaMachine.Outcome() {
+            @Override
+            public void applied(boolean accepted) {
+                logged.accept(true);
+            }
+
+            @Override
+            public void failed(Throwable cause) {
+                logged.accept(false);
+            }
+        });
     }
 
     private static JsException notTaken() {

@@ -17,13 +17,18 @@ import io.penstock.jetstream.consumer.deadletter.LetterPage;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
 import io.penstock.jetstream.consumer.deadletter.StreamLookup;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.AuditEvent;
+import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.Selection;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -178,12 +183,45 @@ public final class RedriveRequests {
                 Responder.error(call, TYPE, JsError.CLUSTER_NOT_AVAIL.of());
                 return;
             }
-            AuditEvents.consumer(call, "update", stream.name(), leader.config());
-            Responder.ok(
+            fields.set("redrive", JetStreamJson.tree(leader.deadLetters().redriveStatus()));
+            AuditEvents.redriven(
                     call,
-                    TYPE,
-                    fields.set(
-                            "redrive", JetStreamJson.tree(leader.deadLetters().redriveStatus())));
+                    stream.name(),
+                    leader.config(),
+                    (event, logged) -> logEvent(stream, leader.live(), event, logged),
+                    () -> Responder.ok(call, TYPE, fields));
+        });
+    }
+
+    /** The event travels with an empty record of the consumer's progress. */
+    private static void logEvent(
+            StreamLeader stream, ConsumerState consumer, AuditEvent event, Consumer<Boolean> logged) {
+        if (stream.machine().isVolatile()) {
+            logged.accept(false);
+            return;
+        }
+        byte[] nothing = new ByteWriter(16)
+                .varint(consumer.id())
+                .varint(consumer.epoch())
+                .toBytes();
+        stream.group().propose(RecordType.CONSUMER_OPS, stream.id(), nothing, new Waiter() {
+            private boolean taken;
+
+            @Override
+            public AuditEvent takeAuditEvent() {
+                taken = true;
+                return event;
+            }
+
+            @Override
+            public void applied(ApplyResult result) {
+                logged.accept(taken && AuditEvent.isDue(result));
+            }
+
+            @Override
+            public void unknown(Throwable cause) {
+                logged.accept(false);
+            }
         });
     }
 

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Publishes what clients create, change and delete on {@code $SYS.ACCOUNT.<account>.JS.AUDIT} in the system account, for
@@ -29,6 +30,7 @@ import java.util.UUID;
  */
 public final class AuditEvents {
     private static final String STREAM_DELETE = "stream.delete";
+    private static final String STREAM_RESTORE = "stream.restore";
 
     /** Longer texts are cut, so that a client cannot choose the size of an event. */
     private static final int MAX_TEXT_CHARS = 255;
@@ -40,6 +42,12 @@ public final class AuditEvents {
             "$JS.API.STREAM.DELETE.", STREAM_DELETE,
             "$JS.API.STREAM.PURGE.", "stream.purge",
             "$JS.API.STREAM.MSG.DELETE.", "stream.message_delete");
+
+    /** Takes the event of a change that is already made, in a record of its own. */
+    public interface Log {
+        /** @param logged told whether the log has surely applied the event */
+        void offer(AuditEvent event, Consumer<Boolean> logged);
+    }
 
     private AuditEvents() {}
 
@@ -90,7 +98,12 @@ public final class AuditEvents {
         return action == null ? waiter : with(call, action, streamOf(call), null, waiter);
     }
 
-    /** As {@link #consumer}, for a change that is one record. */
+    /**
+     * Adds the event of a consumer's change to its record. Ephemeral consumers are left out: every watcher of a bucket makes
+     * one.
+     *
+     * @param verb create, update or delete
+     */
     public static Waiter withConsumerEvent(
             ApiCall call, String verb, String stream, ConsumerConfig config, Waiter waiter) {
         return config.durableName().isEmpty()
@@ -126,20 +139,36 @@ public final class AuditEvents {
         return call.isPart() ? null : event(call, STREAM_DELETE, stream, null, null);
     }
 
-    /** A restore has ended; {@code error} is null when the stream is there. */
-    public static void restored(ApiCall call, String stream, ApiError error) {
-        publish(call, "stream.restore", stream, null, error);
+    /** A restore has failed. */
+    public static void notRestored(ApiCall call, String stream, ApiError error) {
+        publish(call, STREAM_RESTORE, stream, null, error);
     }
 
-    /**
-     * A consumer was changed. Ephemeral consumers are left out: every watcher of a bucket makes one.
-     *
-     * @param verb create, update or delete
-     */
-    public static void consumer(ApiCall call, String verb, String stream, ConsumerConfig config) {
-        if (!config.durableName().isEmpty()) {
-            publish(call, "consumer." + verb, stream, config.durableName(), null);
+    /** A restore has made its stream. */
+    public static void restored(ApiCall call, String stream, Log log, Runnable answer) {
+        logAfterwards(call, event(call, STREAM_RESTORE, stream, null, null), log, answer);
+    }
+
+    /** A consumer's redrive has begun or was cancelled. */
+    public static void redriven(ApiCall call, String stream, ConsumerConfig config, Log log, Runnable answer) {
+        String name = config.durableName();
+        logAfterwards(call, name.isEmpty() ? null : event(call, "consumer.update", stream, name, null), log, answer);
+    }
+
+    /** Runs {@code answer} once the event, if there is one, is in the log or else published by this node. */
+    private static void logAfterwards(ApiCall call, byte[] json, Log log, Runnable answer) {
+        if (json == null) {
+            answer.run();
+            return;
         }
+        AccountContext account = call.account().context();
+        AuditEvent event = new AuditEvent(account.name(), AuditEvent.Kind.OTHER, json);
+        log.offer(event, logged -> {
+            if (!logged) {
+                account.shared().audit().publish(account, event);
+            }
+            answer.run();
+        });
     }
 
     private static void publish(ApiCall call, String action, String stream, String consumer, ApiError error) {

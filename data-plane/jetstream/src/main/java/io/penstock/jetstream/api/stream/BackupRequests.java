@@ -160,7 +160,7 @@ public final class BackupRequests {
                 terms(call, target.config()),
                 subject -> Responder.ok(
                         call, RESTORE, JetStreamJson.object().put("deliver_subject", Subjects.toUtf8(subject))),
-                (subject, reply, info, error) -> restored(lastChunk(call, subject, reply), name, info, error));
+                (subject, reply, info, error) -> restored(lastChunk(call, subject, reply), name, target, info, error));
     }
 
     /** The last chunk of an archive as a request, which the outcome answers. */
@@ -169,12 +169,12 @@ public final class BackupRequests {
         return new ApiCall(call.account(), subject, reply, Headers.NONE, Headers.NONE, call.origin(), now);
     }
 
-    private static void restored(ApiCall call, String name, ObjectNode info, ApiError error) {
-        AuditEvents.restored(call, name, error);
+    private static void restored(ApiCall call, String name, RestoreTarget target, ObjectNode info, ApiError error) {
         if (error != null) {
+            AuditEvents.notRestored(call, name, error);
             Responder.error(call, RESTORED, error);
         } else {
-            Responder.ok(call, RESTORED, info);
+            AuditEvents.restored(call, name, target::replicate, () -> Responder.ok(call, RESTORED, info));
         }
     }
 

@@ -2,6 +2,7 @@ package io.penstock.jetstream.cluster.meta;
 
 import io.penstock.jetstream.account.SubjectTree;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -68,6 +69,10 @@ final class MetaApplier {
             case MetaRecord.StreamChanged r -> change(index, now, r, live, listener);
             case MetaRecord.StreamMoved r -> moved(index, r, listener);
             case MetaRecord.StreamDeleted r -> delete(r, listener);
+            case MetaRecord.Audited r -> {
+                listener.audited(r.event());
+                yield true;
+            }
         };
     }
 
@@ -238,7 +243,7 @@ final class MetaApplier {
         }
         listener.removed(r.account(), r.stream(), r.generation());
         if (r.event() != null) {
-            listener.audited(r.account(), r.event());
+            listener.audited(new AuditEvent(r.account(), AuditEvent.Kind.STREAM_DELETION, r.event()));
         }
         return true;
     }

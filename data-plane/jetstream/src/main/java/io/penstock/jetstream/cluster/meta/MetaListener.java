@@ -1,6 +1,7 @@
 package io.penstock.jetstream.cluster.meta;
 
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.state.AuditEvent;
 
 /** Hears of each change of the metadata, right after it. Called on the control loop. */
 public interface MetaListener {
@@ -17,6 +18,6 @@ public interface MetaListener {
 
     default void removed(String account, String stream, long generation) {}
 
-    /** The change just before has this audit event. */
-    default void audited(String account, byte[] event) {}
+    /** A change that was applied before has this audit event. */
+    default void audited(AuditEvent event) {}
 }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.cluster.meta;
 
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.jetstream.assignment.StreamAssignment.Request;
+import io.penstock.jetstream.state.AuditEvent;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
@@ -75,6 +76,9 @@ public sealed interface MetaRecord {
         }
     }
 
+    /** The audit event of a change that took several records and has ended. It changes nothing. */
+    record Audited(AuditEvent event) implements MetaRecord {}
+
     /** Entry of the log: records one after the other. */
     static byte[] encode(List<MetaRecord> records) {
         ByteWriter out = new ByteWriter(512);
@@ -123,6 +127,7 @@ public sealed interface MetaRecord {
                         .text(r.stream())
                         .varint(r.generation())
                         .varint(r.version());
+            case Audited r -> r.event().write(out.u8(16));
             case StreamDeleted r -> {
                 out.u8(r.event() == null ? 7 : 15)
                         .text(r.account())
@@ -155,6 +160,7 @@ public sealed interface MetaRecord {
             case 14 ->
                 new StreamSet(in.text(), in.text(), in.varint(), in.block(), in.text(), request(in), in.varint());
             case 15 -> new StreamDeleted(in.text(), in.text(), in.varint(), in.block());
+            case 16 -> new Audited(AuditEvent.read(in));
             default ->
                 throw new IllegalStateException("metadata record of unknown type " + type
                         + ": it was written by a newer version; run the newest version on all nodes");
