@@ -77,15 +77,20 @@ public class BackupResults implements GaugeSource {
                 "When the last backup ended; 0 before the first.",
                 state.attemptedAt());
         gauges.add(
-                "penstock_backup_last_attempt_failed", "1 if the last backup failed or is incomplete.", state.failed());
+                "penstock_backup_last_attempt_failed",
+                "1 if the last backup failed, or is partial or incomplete.",
+                state.failed());
         gauges.add(
                 "penstock_backup_last_success_timestamp_seconds",
-                "When the last complete backup ended; 0 before the first.",
+                "When the last complete or partial backup ended; 0 before the first.",
                 state.succeededAt());
-        gauges.add("penstock_backup_last_success_bytes", "The size of the last complete backup.", state.bytes());
+        gauges.add(
+                "penstock_backup_last_success_bytes",
+                "The size of the last complete or partial backup.",
+                state.bytes());
         gauges.add(
                 "penstock_backup_last_success_duration_seconds",
-                "How long the last complete backup took.",
+                "How long the last complete or partial backup took.",
                 state.seconds());
         gauges.add("penstock_restore_in_progress", "1 while a restore keeps tenants out.", state.restoring());
     }

@@ -144,6 +144,7 @@ class AccountExports {
                 order.republishersTo(planned).forEach(holds::add);
                 backups.backUp(account, present.get().info(), state -> {
                     check.copied(id.orElseThrow(), state, holds.release(planned));
+                    order.lastFedBy(planned).forEach(holds::feedersCopied);
                     return writer.begin(part.entry(), config, state);
                 });
             } catch (IOException | ProblemException failed) {

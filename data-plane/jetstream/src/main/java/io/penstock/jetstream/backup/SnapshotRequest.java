@@ -28,7 +28,8 @@ public record SnapshotRequest(
             @JsonProperty("dead_letters") boolean deadLetters,
             @JsonProperty("sourced") boolean sourced,
             @JsonProperty("republished") boolean republished,
-            @JsonProperty("imported") boolean imported) {}
+            @JsonProperty("imported") boolean imported,
+            @JsonProperty("feeders_copied") boolean feedersCopied) {}
 
     /** Bytes of a chunk within its bounds. */
     public int chunk() {

@@ -23,8 +23,8 @@ import java.util.TreeMap;
  * @param held the outbox's copies, since the stream may have removed the messages
  */
 record Unconfirmed(long confirmed, boolean imported, List<Outbox.Entry> held) {
-    /** An outbox is larger only by single large messages, and {@code state.json} must stay readable. */
-    private static final long MAX_HELD_BYTES = 2L * Outbox.MAX_HELD_BYTES;
+    /** An outbox and a tail fit into this, apart from single large messages, and {@code state.json} stays readable. */
+    private static final long MAX_HELD_BYTES = 4L * Outbox.MAX_HELD_BYTES;
 
     /**
      * Null if there are none.

@@ -90,6 +90,9 @@ final class ChunkWriter {
 
     /** Sends what may go now. */
     void pump() {
+        if (stream.ledConsumers().holds().pausesSources()) {
+            pauseTicks = Math.max(pauseTicks, LIMIT_TICKS);
+        }
         int most = allowance == WHOLE_CHUNKS ? MAX_RECORDS_IN_FLIGHT : 1;
         // A stream in memory has the outcome at once, so the count also ends the turn.
         for (int left = most;

@@ -3,12 +3,14 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient.StreamHandler;
 import io.penstock.broker.internal.MoveMark;
+import io.penstock.broker.routing.RepublishReply;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.PromotionCheck;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.config.Successor;
+import io.penstock.jetstream.consumer.LedConsumers;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
@@ -31,6 +33,7 @@ import io.penstock.protocol.text.BoundStreams;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +48,7 @@ final class PublishPipeline {
     private final StreamWriter writer;
     private final Ownership ownership;
     private final PromotionCheck check;
+    private final Supplier<LedConsumers> consumers;
     private final GroupLoop loop;
     private final StreamQuota quota;
     private final OpenBatches batches;
@@ -74,8 +78,9 @@ final class PublishPipeline {
     private int purges;
     private boolean closed;
 
-    PublishPipeline(StreamWriter writer, Ownership ownership, PromotionCheck check) {
+    PublishPipeline(StreamWriter writer, Ownership ownership, PromotionCheck check, Supplier<LedConsumers> consumers) {
         this.check = check;
+        this.consumers = consumers;
         this.writer = writer;
         this.ownership = ownership;
         this.loop = writer.group().loop();
@@ -226,6 +231,10 @@ final class PublishPipeline {
     }
 
     private Progress takeQuota(PublishCommand command) {
+        if (RepublishReply.matches(command.reply()) && consumers.get().holds().pausesRepublishers()) {
+            // A backup's hold has no room for the message. Its sender repeats it.
+            command.refuse(JsError.STREAM_TOO_MANY_REQUESTS.of());
+        }
         if (command.refusal() != null && !command.inBatch()) {
             // A refused message needs no room. Those of a batch queue for it all the same, to keep their order.
             return Progress.PASS;

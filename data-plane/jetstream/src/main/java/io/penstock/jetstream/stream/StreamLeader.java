@@ -94,8 +94,8 @@ public final class StreamLeader implements StreamEvents {
         this.usage = new StreamUsage(account, machine);
         this.ownership = new Ownership(machine.phase());
         this.check = new PromotionCheck(account, machine, this::regionsChanged);
-        this.publishes =
-                new PublishPipeline(new StreamWriter(group, account, machine, admission, ownership), ownership, check);
+        var writer = new StreamWriter(group, account, machine, admission, ownership);
+        this.publishes = new PublishPipeline(writer, ownership, check, this::ledConsumers);
         var numbered = new NumberedRequests(group, account, machine, consumerGroup.progress(), ownership::moving);
         this.subscriptions =
                 new StreamSubscriptions(account, group, numbered, requests, (StreamHandler) publishes::receive);

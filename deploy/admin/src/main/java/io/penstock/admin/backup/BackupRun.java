@@ -56,10 +56,20 @@ final class BackupRun {
             report(new Installation.Result(/* failed= */ true, 0, 0));
             throw e;
         }
-        report(new Installation.Result(
-                /* failed= */ false,
-                manifest.bytes(),
-                Duration.ofNanos(System.nanoTime() - began).toSeconds()));
+        conclude(manifest, Duration.ofNanos(System.nanoTime() - began));
+    }
+
+    /** A partial backup is a failed attempt. It still renews the last success, so that no tenant can make all backups too old. */
+    void conclude(Manifest manifest, Duration took) {
+        report(new Installation.Result(/* failed= */ false, manifest.bytes(), took.toSeconds()));
+        if (!manifest.failedAccounts().isEmpty()) {
+            report(new Installation.Result(/* failed= */ true, 0, 0));
+            throw new AdminException(
+                    "the backup failed for %d of the accounts, and is whole for the others. The first is %s"
+                            .formatted(
+                                    manifest.failedAccounts().size(),
+                                    manifest.failedAccounts().getFirst()));
+        }
     }
 
     private Manifest run(Context context) throws IOException {
@@ -84,9 +94,7 @@ final class BackupRun {
                 throw new AdminException(
                         "backup " + backup.id() + " is incomplete. It has " + Context.summary(manifest));
             }
-            progress.say("Backup " + backup.id() + " is complete"
-                    + (manifest.doubts().isEmpty() ? "" : ", apart from the jobs named above") + ": "
-                    + Context.summary(manifest));
+            progress.say("Backup " + backup.id() + " is " + manifest.state() + ": " + Context.summary(manifest));
             return manifest;
         }
     }
@@ -138,7 +146,7 @@ final class BackupRun {
                 streams.copies(),
                 Stream.concat(streams.missing().stream(), reports.missing().stream())
                         .toList(),
-                streams.doubts());
+                streams.failedAccounts());
     }
 
     /** A store that forbids deletion does not fail the backup. */

@@ -55,7 +55,7 @@ record Context(Settings settings, Store store, Catalog catalog, Workers workers)
 
     static void warnOfGaps(Manifest manifest, Progress progress) {
         manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
-        manifest.doubts().forEach(progress::warn);
+        manifest.failedAccounts().forEach(what -> progress.warn("failed for " + what));
     }
 
     static String summary(Manifest manifest) {

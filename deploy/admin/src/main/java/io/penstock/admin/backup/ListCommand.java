@@ -4,7 +4,6 @@ import io.penstock.admin.backup.archive.Catalog;
 import io.penstock.admin.backup.work.Progress;
 import java.io.IOException;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -29,11 +28,7 @@ final class ListCommand implements Callable<Integer> {
                                     .stripTrailing());
             for (Catalog.Entry entry : entries) {
                 progress.say(ROW.formatted(
-                                entry.id(),
-                                entry.state().name().toLowerCase(Locale.ROOT),
-                                entry.streams(),
-                                Progress.size(entry.bytes()),
-                                entry.note())
+                                entry.id(), entry.state(), entry.streams(), Progress.size(entry.bytes()), entry.note())
                         .stripTrailing());
             }
         }

@@ -130,6 +130,7 @@ final class RestoreRun {
         }
         databases.finish();
         progress.say("Backup " + source.backup().id() + " is restored.");
+        manifest.failedAccounts().forEach(what -> progress.warn("it had failed for " + what));
         if (databases.hasBilling()) {
             progress.say("Billing issues and charges nothing until staff release it in the console's staff area.");
         }

@@ -31,8 +31,8 @@ final class VerifyCommand implements Callable<Integer> {
             Manifest manifest = found.manifest();
             context.verify(found.backup(), manifest);
             Context.warnOfGaps(manifest, progress);
-            if (!manifest.missing().isEmpty()) {
-                throw new AdminException("backup " + found.backup().id() + " is undamaged, but incomplete");
+            if (manifest.state() != Catalog.State.COMPLETE) {
+                throw new AdminException("backup " + found.backup().id() + " is undamaged, but " + manifest.state());
             }
             progress.say("Backup " + found.backup().id() + " is intact: " + Context.summary(manifest));
         }

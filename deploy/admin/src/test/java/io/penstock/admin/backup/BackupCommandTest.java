@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.admin.TestingHttpService;
 import io.penstock.admin.backup.archive.Backup;
 import io.penstock.admin.backup.archive.BackupKey;
 import io.penstock.admin.backup.archive.Catalog;
@@ -12,6 +13,7 @@ import io.penstock.admin.backup.archive.Manifest;
 import io.penstock.admin.backup.archive.Manifest.Part;
 import io.penstock.admin.backup.store.FolderStore;
 import io.penstock.admin.backup.store.Store;
+import io.penstock.admin.backup.work.Progress;
 import io.penstock.admin.support.AdminException;
 import io.penstock.admin.support.Commands;
 import io.penstock.admin.support.Settings;
@@ -25,6 +27,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,6 +66,10 @@ class BackupCommandTest {
     }
 
     private String backUp(String time, List<String> missing) throws IOException {
+        return backUp(time, missing, null);
+    }
+
+    private String backUp(String time, List<String> missing, List<String> failedAccounts) throws IOException {
         Backup backup = catalog.begin(Instant.parse(time), "OPERATOR");
         byte[] content = "a tenant's secret ".repeat(8000).getBytes(UTF_8);
         List<Manifest.StreamCopy> streams = new ArrayList<>();
@@ -70,8 +77,8 @@ class BackupCommandTest {
             Part part = backup.write(name, out -> out.write(content));
             streams.add(new Manifest.StreamCopy("acct", "local", "ORDERS", time, 5, false, null, part));
         }
-        backup.write(
-                new Manifest("OPERATOR", time, List.of(), null, List.of(), null, List.of(), streams, missing, null));
+        backup.write(new Manifest(
+                "OPERATOR", time, List.of(), null, List.of(), null, List.of(), streams, missing, failedAccounts));
         return backup.id();
     }
 
@@ -188,6 +195,30 @@ class BackupCommandTest {
         assertRefused(incomplete + " is incomplete", "restore");
         assertRefused("not in the backup: stream LOST", "verify");
         assertRefused("has no backup ../x", "verify", "--backup", "../x");
+    }
+
+    @Test
+    void aBackupThatFailedForAnAccountRaisesTheAlertAndDisplacesNoCompleteOne() throws IOException {
+        String partial = backUp("2027-01-02T00:00:00Z", List.of(), List.of("account a: a job is lost"));
+        Manifest manifest = catalog.open(Optional.empty()).manifest();
+        try (TestingHttpService accounts = new TestingHttpService("")) {
+            Settings settings =
+                    Settings.of(Map.of(), Map.of("account-service.url", accounts.url(), "operator-secret", KEY));
+            PrintWriter quiet = new PrintWriter(new StringWriter());
+            BackupRun run = new BackupRun(settings, Optional.empty(), new Progress(quiet, quiet));
+
+            assertThatThrownBy(() -> run.conclude(manifest, Duration.ZERO)).hasMessageContaining("account a");
+
+            assertThat(accounts.calls())
+                    .extracting(call -> call.body().contains("\"failed\":true"))
+                    .containsExactly(false, true);
+        }
+        catalog.prune("OPERATOR", 1, _ -> {}, _ -> {});
+        assertThat(run("backup.key=" + KEY, "list").output()).contains(partial + "  partial", id + "  complete");
+        assertRefused("failed for account a", "verify");
+        assertThat(run("backup.key=" + KEY + "\npostgres.bin=" + folder, "restore")
+                        .output())
+                .contains("pg_restore cannot be run");
     }
 
     @Test

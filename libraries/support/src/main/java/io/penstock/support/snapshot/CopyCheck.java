@@ -41,6 +41,12 @@ public final class CopyCheck {
         JsonNode copy = UNKNOWN;
         boolean gone;
 
+        /** The moment of its account's last listing before the stream appeared. */
+        long absentAt;
+
+        /** Whether the copying ended without it. */
+        boolean leftOut;
+
         /** The hold that was in force from {@link #heldSince} until the copy, or null. */
         Held hold;
 
@@ -59,6 +65,9 @@ public final class CopyCheck {
     /** The latest listings that had each link. */
     private final Map<Link, Span> spans = new HashMap<>();
 
+    /** The moment of each account's latest listing. */
+    private final Map<String, Long> listedAt = new HashMap<>();
+
     private long moment;
 
     private Map<StreamId, History> of(String account) {
@@ -66,7 +75,11 @@ public final class CopyCheck {
     }
 
     private History of(StreamId stream) {
-        return of(stream.account()).computeIfAbsent(stream, _ -> new History());
+        return of(stream.account()).computeIfAbsent(stream, _ -> {
+            History history = new History();
+            history.absentAt = listedAt.getOrDefault(stream.account(), 0L);
+            return history;
+        });
     }
 
     /** Notes the streams that these accounts have now, and their links. Earlier links still count. */
@@ -82,6 +95,7 @@ public final class CopyCheck {
             of(link.sender()).links.add(link);
             of(link.receiver()).links.add(link);
         }
+        listedAccounts.forEach(account -> listedAt.put(account, moment));
     }
 
     /** @param hold what {@link CopyHolds#release} has returned */
@@ -108,7 +122,10 @@ public final class CopyCheck {
 
     /** No further stream of the account will be copied, so those without a copy lack all that they have received. */
     public synchronized void finished(String account) {
-        of(account).values().stream().filter(stream -> stream.copiedAt == NEVER).forEach(stream -> stream.copiedAt = 0);
+        of(account).values().stream().filter(stream -> stream.copiedAt == NEVER).forEach(stream -> {
+            stream.copiedAt = stream.absentAt;
+            stream.leftOut = true;
+        });
     }
 
     /** One link for each stream of these accounts whose copy may lack something. It goes by the last listing. */
@@ -125,7 +142,7 @@ public final class CopyCheck {
         History sender = of(link.sender());
         History receiver = of(link.receiver());
         boolean grew = receiver.now().isMissingNode() || last(receiver.now()) != last(receiver.copy);
-        if (receiver.gone || receiver.copiedAt >= sender.copiedAt || !grew) {
+        if (receiver.gone || sender.leftOut || receiver.copiedAt >= sender.copiedAt || !grew) {
             return false;
         }
         boolean held = sender.hold != null && sender.heldSince < receiver.copiedAt;
@@ -136,12 +153,23 @@ public final class CopyCheck {
         boolean heldForLink = held && span.first <= sender.heldSince && span.last == sender.listed.lastKey();
         return switch (link.kind()) {
             case MIRROR -> last(state) > last(receiver.copy);
-            case REPUBLISH -> sent && !(heldForLink && sender.hold.keeps(Keep.REPUBLISHED));
+            case REPUBLISH ->
+                sent && !(heldForLink && sender.hold.keeps(Keep.REPUBLISHED) && !missedAFeeder(link.sender()));
             case DEAD_LETTER -> sent && !(held && sender.hold.keeps(Keep.DEAD_LETTERS));
             case QUEUE ->
                 !(heldForLink && sender.hold.keeps(Keep.SOURCED)) && removedSince(sender, receiver.copiedAt, state);
             case REDRIVE -> !held && removedSince(sender, receiver.copiedAt, state);
         };
+    }
+
+    /** Whether a held stream relied on the copies of its feeders, and then got another. */
+    private boolean missedAFeeder(StreamId id) {
+        History stream = of(id);
+        return stream.hold.keeps(Keep.FEEDERS_COPIED)
+                && stream.links.stream()
+                        .anyMatch(link -> link.kind() == CopyOrder.Kind.REPUBLISH
+                                && link.receiver().equals(id)
+                                && spans.get(link).first > stream.heldSince);
     }
 
     private static boolean removedSince(History stream, long since, JsonNode state) {

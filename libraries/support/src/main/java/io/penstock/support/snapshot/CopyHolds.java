@@ -62,6 +62,18 @@ public final class CopyHolds implements AutoCloseable {
         }
     }
 
+    /**
+     * All that republish to a held stream are frozen. A second call means that one was frozen again, and what it passed on in
+     * between is in no copy.
+     */
+    public synchronized void feedersCopied(JsonNode info) {
+        Hold hold = holds.get(info);
+        if (hold != null && hold.stream.keeps(Keep.REPUBLISHED)) {
+            hold.lapsed |= hold.stream.keeps(Keep.FEEDERS_COPIED);
+            add(new CopyOrder.Held(info, Keep.FEEDERS_COPIED));
+        }
+    }
+
     private synchronized void renew() {
         holds.values().forEach(hold -> hold.lapsed |= !ask(hold, LIFE_SECONDS));
     }
@@ -75,7 +87,8 @@ public final class CopyHolds implements AutoCloseable {
                 .put("dead_letters", hold.stream.keeps(Keep.DEAD_LETTERS))
                 .put("sourced", hold.stream.keeps(Keep.SOURCED))
                 .put("republished", hold.stream.keeps(Keep.REPUBLISHED))
-                .put("imported", hold.stream.keeps(Keep.IMPORTED));
+                .put("imported", hold.stream.keeps(Keep.IMPORTED))
+                .put("feeders_copied", hold.stream.keeps(Keep.FEEDERS_COPIED));
         try {
             return leaders.ask(hold.stream.info(), body).path("held").asBoolean();
         } catch (IOException _) {

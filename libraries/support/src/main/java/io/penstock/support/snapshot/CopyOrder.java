@@ -47,7 +47,9 @@ public final class CopyOrder {
         /** What it republishes, which the restored stream sends again. */
         REPUBLISHED,
         /** The restored stream sends that to other accounts too. */
-        IMPORTED
+        IMPORTED,
+        /** What other streams republish to it is left to their copies, so the hold no longer grows with it. */
+        FEEDERS_COPIED
     }
 
     /** A stream that needs one of the {@link CopyHolds}. */
@@ -123,6 +125,9 @@ public final class CopyOrder {
     /** For each stream, those that republish to it and are copied later. */
     private final Map<StreamId, List<Held>> republishers = new HashMap<>();
 
+    /** For each stream, the held republishers whose last feeder it is. */
+    private final Map<StreamId, List<JsonNode>> fed = new HashMap<>();
+
     /**
      * For the streams of one account.
      *
@@ -149,6 +154,7 @@ public final class CopyOrder {
         }
         List<Edge> queues = new ArrayList<>();
         List<Edge> weak = new ArrayList<>();
+        TreeMap<Integer, BitSet> receivers = new TreeMap<>();
         for (int i = 0; i < infos.size(); i++) {
             for (Edge edge : edgesOf(i)) {
                 link(edge);
@@ -156,11 +162,17 @@ public final class CopyOrder {
                     weak.add(edge);
                 } else if (edge.kind == Kind.QUEUE) {
                     queues.add(edge);
+                } else if (edge.kind == Kind.REPUBLISH) {
+                    receivers.computeIfAbsent(i, _ -> new BitSet()).set(edge.second);
                 } else {
                     before.get(edge.second).set(edge.first);
                 }
             }
         }
+        // A ring is cut at the sender that comes last here. The hold of one that keeps its messages is only a position.
+        receivers.descendingKeySet().stream()
+                .sorted(Comparator.comparing(sender -> !replaces(sender)))
+                .forEach(sender -> precede(sender, receivers.get(sender)));
         queues.forEach(this::addOrHold);
         for (int i = 0; i < infos.size(); i++) {
             if (byAccount.get(account(i)).size() > 1
@@ -171,9 +183,22 @@ public final class CopyOrder {
         // Those between accounts come last, so that no account can upset the order within another.
         weak.sort(Comparator.comparing(this::crosses)
                 .thenComparing(edge -> edge.kind == null)
-                .thenComparing(edge -> edge.kind == Kind.QUEUE));
+                .thenComparing(edge -> edge.kind == Kind.QUEUE)
+                .thenComparing(edge -> edge.kind == Kind.REPUBLISH && !replaces(edge.first)));
         weak.forEach(this::addOrHold);
+        putFeedersFirst(receivers);
         noteRepublishers();
+    }
+
+    /** A held sender that replaces messages keeps copies until its feeders are copied, so they come before the hold if they can. */
+    private void putFeedersFirst(Map<Integer, BitSet> receivers) {
+        receivers.forEach((feeder, senders) -> {
+            BitSet beyond = new BitSet();
+            senders.stream()
+                    .filter(sender -> receivers.containsKey(sender) && replaces(sender))
+                    .forEach(sender -> beyond.or(receivers.get(sender)));
+            precede(feeder, beyond);
+        });
     }
 
     private void noteRepublishers() {
@@ -182,8 +207,15 @@ public final class CopyOrder {
         for (int place = 0; place < order.size(); place++) {
             places.put(id(order.get(place)), place);
         }
+        Map<StreamId, Integer> heldAt = new HashMap<>();
+        Map<StreamId, Integer> lastFeeder = new HashMap<>();
         for (Link link : links) {
-            if (link.kind == Kind.REPUBLISH && places.get(link.receiver) < places.get(link.sender)) {
+            if (link.kind != Kind.REPUBLISH) {
+                continue;
+            }
+            lastFeeder.merge(link.receiver, places.get(link.sender), Math::max);
+            if (places.get(link.receiver) < places.get(link.sender)) {
+                heldAt.merge(link.sender, places.get(link.receiver), Math::min);
                 JsonNode sender = order.get(places.get(link.sender));
                 republishers
                         .computeIfAbsent(link.receiver, _ -> new ArrayList<>())
@@ -193,6 +225,13 @@ public final class CopyOrder {
                                         : new Held(sender, Keep.REPUBLISHED, Keep.IMPORTED));
             }
         }
+        heldAt.forEach((sender, since) -> {
+            int last = Math.max(since, lastFeeder.getOrDefault(sender, since));
+            JsonNode info = order.get(places.get(sender));
+            if (last < places.get(sender) && replaces(info.path("config"))) {
+                fed.computeIfAbsent(id(order.get(last)), _ -> new ArrayList<>()).add(info);
+            }
+        });
     }
 
     /** An edge that would close a ring is left out, and its sender is held if that keeps the messages. */
@@ -226,6 +265,17 @@ public final class CopyOrder {
 
     private boolean isQueue(int stream) {
         return !config(stream).path("retention").asText("limits").equals("limits");
+    }
+
+    private boolean replaces(int stream) {
+        return replaces(config(stream));
+    }
+
+    /** Whether a stream removes messages in ordinary use, as a queue or a bucket does. */
+    private static boolean replaces(JsonNode config) {
+        return !config.path("retention").asText("limits").equals("limits")
+                || config.path("max_msgs_per_subject").asLong() > 0
+                || config.path("allow_rollup_hdrs").asBoolean();
     }
 
     private JsonNode config(int stream) {
@@ -308,18 +358,31 @@ public final class CopyOrder {
     }
 
     private boolean addUnlessRing(Edge edge) {
+        if (upTo(edge.first).get(edge.second)) {
+            return false;
+        }
+        before.get(edge.second).set(edge.first);
+        return true;
+    }
+
+    /** Puts a stream before those of the others with which that closes no ring. */
+    private void precede(int stream, BitSet others) {
+        BitSet earlier = upTo(stream);
+        others.stream()
+                .filter(other -> !earlier.get(other))
+                .forEach(other -> before.get(other).set(stream));
+    }
+
+    /** The stream and all that must come before it. */
+    private BitSet upTo(int stream) {
         BitSet seen = new BitSet();
         BitSet open = new BitSet();
-        for (int next = edge.first; next >= 0; next = open.nextSetBit(0)) {
-            if (next == edge.second) {
-                return false;
-            }
+        for (int next = stream; next >= 0; next = open.nextSetBit(0)) {
             seen.set(next);
             open.or(before.get(next));
             open.andNot(seen);
         }
-        before.get(edge.second).set(edge.first);
-        return true;
+        return seen;
     }
 
     private List<Integer> takers(Subjects sent) {
@@ -376,7 +439,12 @@ public final class CopyOrder {
         return republishers.getOrDefault(id(info), List.of());
     }
 
-    /** A depth-first search, which cuts a ring of republishing where it closes. */
+    /** The held streams to tell {@link CopyHolds#feedersCopied} as soon as this one is frozen. */
+    public List<JsonNode> lastFedBy(JsonNode info) {
+        return fed.getOrDefault(id(info), List.of());
+    }
+
+    /** A depth-first search. */
     public List<JsonNode> all() {
         record Visit(int stream, Iterator<Integer> earlier) {}
         List<JsonNode> order = new ArrayList<>();

@@ -90,6 +90,27 @@ class CopyCheckTest {
         assertThat(risks()).hasSize(risks);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 1"})
+    void aHoldThatReliesOnItsFeedersDoesNotCoverANewOne(boolean knownAtFirst, int risks) {
+        JsonNode feeder = stream("FEEDER", 1, 0);
+        JsonNode sender = stream("SENDER", 1, 0);
+        JsonNode taker = stream("TAKER", 1, 1);
+        sender.withObject("/config/republish").put("dest", "TAKER");
+        feeder.withObject("/config/republish").put("dest", knownAtFirst ? "SENDER" : "other");
+        check.listed(ACCOUNTS, new CopyOrder(List.of(feeder, sender, taker), _ -> List.of()));
+        copy(stream("TAKER", 0, 0), false);
+        copy(feeder, false);
+        check.copied(
+                CopyOrder.StreamId.of(CopyOrder.ONE_ACCOUNT, sender),
+                sender.path("state"),
+                Optional.of(new Held(sender, CopyOrder.Keep.REPUBLISHED, CopyOrder.Keep.FEEDERS_COPIED)));
+        feeder.withObject("/config/republish").put("dest", "SENDER");
+        check.listed(ACCOUNTS, new CopyOrder(List.of(feeder, sender, taker), _ -> List.of()));
+
+        assertThat(risks()).hasSize(risks);
+    }
+
     private void listRepublishing(boolean linked, JsonNode sender, JsonNode taker) {
         sender.withObject("/config/republish").put("dest", linked ? "taken" : "other");
         taker.withObject("/config").putArray("subjects").add("taken");

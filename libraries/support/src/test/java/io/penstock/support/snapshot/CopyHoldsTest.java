@@ -33,6 +33,19 @@ class CopyHoldsTest {
     }
 
     @Test
+    void aHoldLapsesIfItsLastFeederIsFrozenAgain() {
+        for (int times : List.of(1, 2)) {
+            var held = new CopyOrder.Held(info, CopyOrder.Keep.REPUBLISHED);
+            try (CopyHolds holds = new CopyHolds(List.of(held), (_, _) -> held(true))) {
+                for (int i = 0; i < times; i++) {
+                    holds.feedersCopied(info);
+                }
+                assertThat(holds.release(info).isPresent()).isEqualTo(times == 1);
+            }
+        }
+    }
+
+    @Test
     void aCopyThatBreaksOffEndsItsHolds() {
         List<Integer> seconds = new ArrayList<>();
         new CopyHolds(List.of(new CopyOrder.Held(info)), (_, body) -> {

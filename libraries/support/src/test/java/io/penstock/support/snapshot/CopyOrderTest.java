@@ -107,6 +107,18 @@ class CopyOrderTest {
     }
 
     @Test
+    void whatFeedsARingOfQueuesIsCopiedBeforeItsHold() {
+        CopyOrder order = of(
+                "'name': 'A', 'subjects': ['a'], 'retention': 'workqueue', 'republish': {'dest': 'b'}",
+                "'name': 'B', 'subjects': ['b'], 'retention': 'workqueue', 'republish': {'dest': 'a'}",
+                "'name': 'FEED', 'republish': {'dest': 'a'}");
+
+        assertThat(names(order.all())).containsExactly("FEED", "B", "A");
+        assertThat(order.all().stream().map(info -> names(order.lastFedBy(info))))
+                .containsExactly(List.of(), List.of("A"), List.of());
+    }
+
+    @Test
     void aQueueIsHeldBeforeItsReceiverInAnotherAccountIsCopied() {
         CopyOrder order = ofAccounts(
                 List.of(

@@ -128,6 +128,9 @@ public final class BackupRequests {
             if (hold.imported()) {
                 tail.reachImporters();
             }
+            if (hold.feedersCopied()) {
+                tail.feedersCopied();
+            }
             // A copier that dies must not leave the tail's memory taken.
             var _ = loop.schedule(nanos, () -> holds.expire(loop.steady()));
         }

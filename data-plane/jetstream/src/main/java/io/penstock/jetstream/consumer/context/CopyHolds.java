@@ -3,6 +3,7 @@ package io.penstock.jetstream.consumer.context;
 import io.penstock.jetstream.state.resend.Outbox;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -79,6 +80,26 @@ public final class CopyHolds {
                 holds.get(i).tail.add(entry);
             }
         }
+    }
+
+    /** Whether the stream's sources and mirror must wait, because a tail has no room for their messages. */
+    public boolean pausesSources() {
+        return hasFullTail(_ -> true);
+    }
+
+    /** The same for the streams that republish to this one. */
+    public boolean pausesRepublishers() {
+        return hasFullTail(RepublishTail::takesRepublished);
+    }
+
+    private boolean hasFullTail(Predicate<RepublishTail> matters) {
+        for (int i = 0; i < holds.size(); i++) {
+            RepublishTail tail = holds.get(i).tail;
+            if (tail != null && tail.isFull() && matters.test(tail)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     public void erased(long sequence) {

@@ -14,12 +14,20 @@ import java.util.TreeMap;
  * sends it again, mostly from its store. Owned by the loop.
  *
  * <p>A stream that {@linkplain Outbox#replaces replaces} messages may remove them first. The tail therefore holds those that can be
- * older than the backup. A client's later publish is not among them, so no publisher has to wait.
+ * older than the backup. A client's later publish is not among them, so no publisher has to wait. Neither is what a stream
+ * republishes to this one after its own copy, because that copy sends it again.
+ *
+ * <p>While the tail is full, sources and the account's republishers wait. Only what cannot wait, such as firings, can break it.
  */
 public final class RepublishTail {
-    /** The headers of a message that comes from another stream or from a schedule. */
+    /** It leaves room above a full tail for what is on its way into the log. */
+    private static final int MAX_BYTES = 10 << 20;
+
+    private static final String OF_REPUBLISHED = "Nats-Stream";
+
+    /** The headers of a message that comes from another stream in any other way, or from a schedule. */
     private static final List<String> OF_MOVED =
-            List.of("Nats-Stream", "Nats-Stream-Source", "Nats-Scheduler", "Penstock-Dead-Stream", "Penstock-Redriven");
+            List.of("Nats-Stream-Source", "Nats-Scheduler", "Penstock-Dead-Stream", "Penstock-Redriven");
 
     private final AccountContext account;
     private final StreamMachine machine;
@@ -29,6 +37,7 @@ public final class RepublishTail {
     private final TreeMap<Long, Outbox.Entry> held = new TreeMap<>();
     private long bytes;
     private boolean imported;
+    private boolean feedersCopied;
     private boolean broken;
 
     /** @param confirmed the sequence up to which the account's streams have answered */
@@ -48,21 +57,21 @@ public final class RepublishTail {
         if (broken || !Outbox.replaces(config) || (config.mirror() == null && !hasMoved(entry))) {
             return;
         }
-        if (bytes >= Outbox.MAX_HELD_BYTES || !account.hasMemory(entry.bytes())) {
+        if (bytes >= MAX_BYTES || !account.hasMemory(entry.bytes())) {
             drop();
         } else {
             hold(entry);
         }
     }
 
-    private static boolean hasMoved(Outbox.Entry entry) {
+    private boolean hasMoved(Outbox.Entry entry) {
         byte[] headers = entry.message().headers();
         for (int i = 0; headers.length > 0 && i < OF_MOVED.size(); i++) {
             if (Headers.value(headers, OF_MOVED.get(i)) != null) {
                 return true;
             }
         }
-        return false;
+        return !feedersCopied && headers.length > 0 && Headers.value(headers, OF_REPUBLISHED) != null;
     }
 
     private void hold(Outbox.Entry entry) {
@@ -92,8 +101,21 @@ public final class RepublishTail {
         imported = true;
     }
 
+    /** All streams that republish to this one are frozen for the backup. */
+    public void feedersCopied() {
+        feedersCopied = true;
+    }
+
     public boolean reachesImporters() {
         return imported;
+    }
+
+    boolean isFull() {
+        return bytes >= Outbox.MAX_HELD_BYTES && Outbox.replaces(machine.config()) && isWhole();
+    }
+
+    boolean takesRepublished() {
+        return !feedersCopied;
     }
 
     boolean isWhole() {

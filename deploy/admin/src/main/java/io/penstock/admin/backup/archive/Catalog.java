@@ -13,6 +13,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -36,12 +37,19 @@ public final class Catalog {
 
     public enum State {
         COMPLETE,
+        /** Whole, apart from some accounts. A tenant can cause this. */
+        PARTIAL,
         /** Finished, but without some streams. */
         INCOMPLETE,
         /** Still running, or cut off. */
         UNFINISHED,
         /** Damaged, of a newer format, or made with another key. */
-        UNREADABLE
+        UNREADABLE;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /** @param operator null if the backup is unreadable */
@@ -112,17 +120,24 @@ public final class Catalog {
                     .manifest()
                     .map(manifest -> new Entry(
                             id,
-                            manifest.missing().isEmpty() ? State.COMPLETE : State.INCOMPLETE,
+                            manifest.state(),
                             manifest.operator(),
                             manifest.streams().size(),
                             manifest.bytes(),
-                            manifest.missing().isEmpty()
-                                    ? ""
-                                    : manifest.missing().size() + " missing"))
+                            note(manifest)))
                     .orElseGet(() -> new Entry(id, State.UNFINISHED, header.operator(), 0, 0, ""));
         } catch (AdminException e) {
             return new Entry(id, State.UNREADABLE, null, 0, 0, e.getMessage());
         }
+    }
+
+    private static String note(Manifest manifest) {
+        if (!manifest.missing().isEmpty()) {
+            return manifest.missing().size() + " missing";
+        }
+        return manifest.failedAccounts().isEmpty()
+                ? ""
+                : manifest.failedAccounts().size() + " of the accounts failed";
     }
 
     /** The manifest goes first, so a deletion that is cut off leaves an unfinished backup. */

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param wrappingKeys fingerprints of the wrapping keys; empty when the command could not see them
  * @param home the local stack's own files; null for other installations
  * @param missing what could not be backed up, with the reason
- * @param doubts the jobs that moved during the backup and may be in no copy
+ * @param failedAccounts those whose streams are all there but may lack a job that moved, each with a reason
  */
 public record Manifest(
         String operator,
@@ -25,11 +25,11 @@ public record Manifest(
         List<Usage> usage,
         List<StreamCopy> streams,
         List<String> missing,
-        List<String> doubts) {
+        List<String> failedAccounts) {
 
     public Manifest {
         // Earlier releases wrote none.
-        doubts = doubts == null ? List.of() : doubts;
+        failedAccounts = failedAccounts == null ? List.of() : failedAccounts;
     }
 
     /** @param bytes before encryption */
@@ -67,6 +67,13 @@ public record Manifest(
         public StreamCopy withConfig(JsonNode config) {
             return new StreamCopy(account, region, name, created, messages, superseded, config, part);
         }
+    }
+
+    public Catalog.State state() {
+        if (!missing.isEmpty()) {
+            return Catalog.State.INCOMPLETE;
+        }
+        return failedAccounts.isEmpty() ? Catalog.State.COMPLETE : Catalog.State.PARTIAL;
     }
 
     public List<Part> parts() {

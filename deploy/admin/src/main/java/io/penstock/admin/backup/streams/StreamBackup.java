@@ -49,7 +49,7 @@ public final class StreamBackup {
     private final List<Place> places = new ArrayList<>();
     private final List<String> regionsAway = new ArrayList<>();
     private final CopyCheck check = new CopyCheck();
-    private final Queue<String> doubts = new ConcurrentLinkedQueue<>();
+    private final Queue<String> failedAccounts = new ConcurrentLinkedQueue<>();
     private List<Account> accounts;
     private Imports imports;
 
@@ -223,8 +223,12 @@ public final class StreamBackup {
             if (copyAll(order, check.joined(check.risks(accountIds())))) {
                 survey(Review.NONE);
             }
-            check.risks(accountIds())
-                    .forEach(link -> doubts.add("account " + link.receiver().account() + ": " + link.risk()));
+            accountIds().forEach(check::finished);
+            for (String account : accountIds()) {
+                check.risks(List.of(account)).stream()
+                        .findFirst()
+                        .ifPresent(link -> failedAccounts.add("account " + account + ": " + link.risk()));
+            }
         }
 
         /** Copies these streams and all that have no copy yet. Returns false if there are none. */
@@ -244,7 +248,8 @@ public final class StreamBackup {
                 order.republishersTo(info).stream()
                         .filter(sender -> isDue.test(sender.info()))
                         .forEach(this::hold);
-                Optional<Copied> copied = at(place, link -> copyOrNote(place, link, info));
+                Runnable frozen = () -> order.lastFedBy(info).forEach(this::feedersCopied);
+                Optional<Copied> copied = at(place, link -> copyOrNote(place, link, info, frozen));
                 Optional<CopyOrder.Held> hold =
                         Optional.ofNullable(holds.get(place.account)).flatMap(own -> own.release(info));
                 if (copied.isPresent()) {
@@ -259,6 +264,10 @@ public final class StreamBackup {
         private void hold(CopyOrder.Held stream) {
             holds.computeIfAbsent(accountOf(stream.info()), _ -> new CopyHolds(List.of(), this::askLeader))
                     .add(stream);
+        }
+
+        private void feedersCopied(JsonNode info) {
+            Optional.ofNullable(holds.get(accountOf(info))).ifPresent(own -> own.feedersCopied(info));
         }
 
         private String accountOf(JsonNode info) {
@@ -367,11 +376,11 @@ public final class StreamBackup {
     }
 
     /** Null if nothing was copied. An earlier copy then stays. */
-    private Copied copyOrNote(Place place, Link link, JsonNode info) throws IOException {
+    private Copied copyOrNote(Place place, Link link, JsonNode info, Runnable frozen) throws IOException {
         String name = name(info);
         String part = "stream-%06d".formatted(parts.incrementAndGet());
         try {
-            Copied copied = link.retrying(() -> copyInTurn(place, link, info, part));
+            Copied copied = link.retrying(() -> copyInTurn(place, link, info, part, frozen));
             place.copied.put(name, copied);
             return copied;
         } catch (TooLargeException e) {
@@ -384,20 +393,22 @@ public final class StreamBackup {
         return null;
     }
 
-    private Copied copyInTurn(Place place, Link link, JsonNode info, String partName) throws IOException {
+    private Copied copyInTurn(Place place, Link link, JsonNode info, String partName, Runnable frozen)
+            throws IOException {
         if (info.at("/state/bytes").asLong() <= MAX_PARALLEL_STREAM_BYTES) {
-            return copy(place, link, info, partName);
+            return copy(place, link, info, partName, frozen);
         }
         synchronized (largeStream) {
-            return copy(place, link, info, partName);
+            return copy(place, link, info, partName, frozen);
         }
     }
 
-    private Copied copy(Place place, Link link, JsonNode info, String partName) throws IOException {
+    private Copied copy(Place place, Link link, JsonNode info, String partName, Runnable frozen) throws IOException {
         ObjectNode config = StreamPart.configOf(info);
         try (SnapshotReceiver receiver = new SnapshotReceiver(link.connection())) {
             JsonNode state = link.api("STREAM.SNAPSHOT." + name(info), Json.MAPPER.valueToTree(receiver.request()))
                     .path("state");
+            frozen.run();
             Manifest.Part part = backup.write(partName, state.path("bytes").asLong(), out -> {
                 new StreamPart(config, state).writeTo(out);
                 receiver.transferTo(out);
@@ -424,9 +435,9 @@ public final class StreamBackup {
                 .toList();
     }
 
-    /** The jobs that may be in no copy. A tenant can cause these, so they do not make the backup incomplete. */
-    public List<String> doubts() {
-        return List.copyOf(doubts);
+    /** The accounts whose copies do not fit together, each with a reason. */
+    public List<String> failedAccounts() {
+        return List.copyOf(failedAccounts);
     }
 
     /** What is not in the backup, and why. */

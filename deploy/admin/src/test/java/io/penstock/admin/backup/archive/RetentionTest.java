@@ -10,10 +10,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RetentionTest {
-    /** Backups are written newest first, by their ids: complete, incomplete, unfinished, or of another operator. */
+    /** Backups are written newest first, by their ids: complete, partial, incomplete, unfinished, or of another operator. */
     private static List<String> expired(int keep, String... ids) {
-        Map<Character, State> states =
-                Map.of('c', State.COMPLETE, 'i', State.INCOMPLETE, 'u', State.UNFINISHED, 'o', State.COMPLETE);
+        Map<Character, State> states = Map.of(
+                'c',
+                State.COMPLETE,
+                'i',
+                State.INCOMPLETE,
+                'u',
+                State.UNFINISHED,
+                'o',
+                State.COMPLETE,
+                'p',
+                State.PARTIAL);
         List<Entry> entries = Stream.of(ids)
                 .map(id -> new Entry(id, states.get(id.charAt(0)), id.startsWith("o") ? "other" : "own", 0, 0, ""))
                 .toList();
@@ -28,6 +37,11 @@ class RetentionTest {
     @Test
     void incompleteBackupsNeverDisplaceACompleteOne() {
         assertThat(expired(1, "i1", "i2", "i3", "c4")).containsExactly("i2", "i3");
+    }
+
+    @Test
+    void aPartialBackupDisplacesNoCompleteOneAndYieldsToNoIncompleteOne() {
+        assertThat(expired(1, "i1", "p2", "p3", "c4", "p5")).containsExactly("p3", "p5");
     }
 
     @Test

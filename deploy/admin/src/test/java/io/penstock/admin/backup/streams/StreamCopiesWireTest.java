@@ -22,8 +22,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a backup holds and a restore brings back, on one shared node. */
@@ -199,6 +201,46 @@ class StreamCopiesWireTest extends TestingBackups {
         assertThat(wholeBackup())
                 .extracting(StreamCopy::name, StreamCopy::messages)
                 .containsExactlyInAnyOrder(tuple("ALL", 1L), tuple("Q", 0L));
+    }
+
+    @Test
+    void aQueueThatIsDrainedIntoAStreamWithoutACopyFailsItsAccount(@TempDir Path folder) throws IOException {
+        stream("CREATE", "ALL", "");
+        StreamBackup streams = copyAfter(folder, () -> {
+            stream("CREATE", "LATE", ",'sources':[{'name':'Q'}]");
+            await().until(() -> at("Q", "/state/messages").equals("0"));
+        });
+
+        streams.catchUp(List.of());
+
+        assertThat(streams.failedAccounts())
+                .containsExactly("account a: a job that Q passed to LATE meanwhile may be in neither copy");
+    }
+
+    /** Copies one stream, and creates two. The action runs between their copies, of which that of the queue Q is the later. */
+    private StreamBackup copyAfter(Path folder, Executable action) throws IOException {
+        afterStreams(folder, Map.of(2, action));
+        StreamBackup streams = copy(nodes);
+        stream("CREATE", "NEW", "");
+        stream("CREATE", "Q", ",'retention':'workqueue'");
+        publish("Q");
+        return streams;
+    }
+
+    @Test
+    void streamsThatAreLinkedAfterTheCopiesOfTheirPartnersFailNoAccount(@TempDir Path folder) throws IOException {
+        stream("CREATE", "OLD", ",'retention':'workqueue'");
+        StreamBackup streams = copyAfter(folder, () -> {
+            stream("CREATE", "FEED", ",'republish':{'src':'FEED','dest':'OLD'}");
+            passAJob("FEED", "OLD");
+            stream("CREATE", "LATE", ",'sources':[{'name':'OLD'}]");
+            await().until(() -> at("LATE", "/state/messages").equals("1"));
+        });
+
+        streams.catchUp(List.of());
+
+        assertThat(acted).isTrue();
+        assertThat(streams.failedAccounts()).isEmpty();
     }
 
     @Test

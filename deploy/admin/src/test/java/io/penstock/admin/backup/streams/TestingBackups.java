@@ -150,7 +150,7 @@ abstract class TestingBackups {
         StreamBackup streams = copy(nodes);
         streams.catchUp(List.of());
         assertThat(streams.missing()).isEmpty();
-        assertThat(streams.doubts()).isEmpty();
+        assertThat(streams.failedAccounts()).isEmpty();
         return streams.copies();
     }
 }
