@@ -286,6 +286,7 @@ final class StreamConsumers {
                 long sequence = in.varint();
                 consumer.defer(sequence, now + in.varint());
             }
+            case ConsumerOps.NAKED -> consumer.pending().markNaked(in.varint());
             case ConsumerOps.SKIP -> consumer.skipTo(consumer.deliveredStream() + in.varint());
             case ConsumerOps.PASS_OVER -> consumer.passOver(consumer.deliveredStream() + in.varint());
             case ConsumerOps.DELIVER_WAITING -> consumer.deliverWaiting(in.varint(), now, now + consumer.ackWait(1));

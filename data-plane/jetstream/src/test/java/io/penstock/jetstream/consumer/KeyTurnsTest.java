@@ -256,6 +256,27 @@ class KeyTurnsTest {
         assertThat(payloads(worker.fetch(9))).containsExactly("a5");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewLeaderTellsShortDelaysFromRunningJobs(boolean fromCheckpoint) {
+        declare(1, "'max_ack_pending':2,");
+        publish("a1", "b1");
+        assertThat(worker.answerAll("-NAK 10s")).hasSize(2);
+        if (fromCheckpoint) {
+            node.checkpoint();
+        }
+        node.crash();
+        publish("a2", "c1");
+        assertThat(worker.answerAll("+ACK")).containsExactlyInAnyOrder("a2", "c1");
+        assertThat(worker.status().at("/pending/0/consumer_seq").asLong()).isOne();
+
+        node.loop.advance(11 * SECOND);
+        assertThat(payloads(worker.fetch(9))).containsExactly("a1", "b1");
+        node.crash();
+        publish("a3", "c2");
+        assertThat(worker.fetch(9)).isEmpty();
+    }
+
     @Test
     void followsAChangeOfTheLimitAndKeepsItsToken() {
         declare(1, "");

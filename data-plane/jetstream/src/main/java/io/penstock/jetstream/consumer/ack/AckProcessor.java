@@ -282,6 +282,7 @@ public final class AckProcessor {
         } else if (delayNanos > 0) {
             pending().queue(sequence, false);
             defer(entry, delayNanos, state);
+            progress.naked(sequence);
         } else {
             redeliveries.add(pending(), sequence);
             progress.due(sequence);

@@ -47,11 +47,11 @@ final class DeadlineUpdate {
     }
 
     /**
-     * Whether a message is due later than any delivery in flight can be, so that it waits for the delay of a nak. A new leader
-     * has no other sign of that, and counts the rest as in flight for at most one ack wait.
+     * Whether a message waits for the delay of an earlier leader's nak. Backups and release 0.6.0 lack the mark for that, so
+     * a message also counts if it is due later than any delivery in flight can be.
      */
     boolean isPutOff(PendingSet.Entry entry, long now) {
-        return entry.awaitsAck() && entry.deadline() - now - CLOCK_SLACK_NANOS > waitOf(entry);
+        return entry.awaitsAck() && (entry.naked() || entry.deadline() - now - CLOCK_SLACK_NANOS > waitOf(entry));
     }
 
     /** The time that a message has left, if this pass changes the hold. */

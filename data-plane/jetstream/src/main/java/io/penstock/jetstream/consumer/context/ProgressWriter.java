@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.context;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -229,6 +230,16 @@ public final class ProgressWriter {
         ops.defer(sequence, nanos);
         written();
         return deadline;
+    }
+
+    /** Tells the log alone that a message was put off by a nak, so that a new leader does not count it as running. */
+    public void naked(long sequence) {
+        if (features().keyToken() > 0
+                && context.group().supports(ClusterFeature.SAFE_DEFAULTS)
+                && !context.account().spansOlderRegion()) {
+            ops.naked(sequence);
+            written();
+        }
     }
 
     /** Tells the log alone that a message is due, so that a new leader knows. */

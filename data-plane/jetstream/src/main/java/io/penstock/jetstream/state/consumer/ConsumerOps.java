@@ -32,6 +32,8 @@ public final class ConsumerOps {
     public static final int FORGET = 16;
     /** Makes one of the {@link EarlierJobs} a waiting message; the filter's tag, and the job's sequence or the end. */
     public static final int EARLIER_JOB = 17;
+    /** A message with a key was put off by a nak, so no worker has it; stream sequence. Release 0.6.0 lacks it. */
+    public static final int NAKED = 18;
 
     /** A larger buffer is dropped after its batch, because no account is charged for it. */
     private static final int MAX_KEPT_BYTES = 1 << 10;
@@ -60,6 +62,10 @@ public final class ConsumerOps {
 
     public void defer(long sequence, long delayNanos) {
         out.u8(DEFER).varint(sequence).varint(delayNanos);
+    }
+
+    public void naked(long sequence) {
+        out.u8(NAKED).varint(sequence);
     }
 
     public void skip(long distance) {

@@ -33,6 +33,9 @@ public final class PendingSet {
 
     private static final long MOST_OVERTAKEN = (1L << 29) - 1;
 
+    /** The last bit: the deadline is that of a nak. Release 0.6.0 lacks it. */
+    private static final long NAKED = 1L << 63;
+
     /** One message as it was when it was looked up. */
     public final class Entry {
         private final long streamSequence;
@@ -55,7 +58,7 @@ public final class PendingSet {
 
         /** The consumer sequence of the first delivery; 0 while it is waiting. */
         public long consumerSequence() {
-            return waiting() ? 0 : consumerSequence + (deliveries >>> OVERTAKEN_SHIFT);
+            return waiting() ? 0 : consumerSequence + ((deliveries & ~NAKED) >>> OVERTAKEN_SHIFT);
         }
 
         /** The consumer sequence that was next when the consumer reached it; it rises with the stream sequence. */
@@ -69,6 +72,11 @@ public final class PendingSet {
 
         public boolean dead() {
             return (deliveries & DEAD) != 0;
+        }
+
+        /** Whether the log says that it waits for the delay of a nak; see {@link ConsumerOps#NAKED}. */
+        public boolean naked() {
+            return (deliveries & NAKED) != 0;
         }
 
         /** Whether a client may acknowledge it. */
@@ -244,7 +252,7 @@ public final class PendingSet {
         if (at == NONE) {
             return 0;
         }
-        long before = rows.get(at, DELIVERIES);
+        long before = rows.get(at, DELIVERIES) & ~NAKED;
         rows.set(at, DELIVERIES, (before >>> Integer.SIZE << Integer.SIZE) | Integer.toUnsignedLong((int) before + 1));
         rows.set(at, DEADLINE, deadline - shift);
         return (int) before;
@@ -253,7 +261,16 @@ public final class PendingSet {
     void defer(long streamSequence, long deadline) {
         int at = find(streamSequence);
         if (at != NONE) {
+            rows.set(at, DELIVERIES, rows.get(at, DELIVERIES) & ~NAKED);
             rows.set(at, DEADLINE, deadline - shift);
+        }
+    }
+
+    /** Marks a delivered message as naked until its deadline changes. */
+    public void markNaked(long streamSequence) {
+        int at = find(streamSequence);
+        if (at != NONE && (int) rows.get(at, DELIVERIES) != 0) {
+            rows.set(at, DELIVERIES, rows.get(at, DELIVERIES) | NAKED);
         }
     }
 
