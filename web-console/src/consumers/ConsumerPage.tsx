@@ -13,7 +13,7 @@ import { Charts } from '../history/Charts';
 import { consumerCharts } from '../history/specs';
 import { ackWindow } from '../lib/account-words';
 import { big, count, lastTime, plural, rate } from '../lib/format';
-import { STALL_FINDINGS } from './consumer-stall';
+import { addsToStallNote } from './consumer-stall';
 import { lagTime } from '../lib/lag';
 import { filtersOf } from '../lib/stream-words';
 import { timeline } from './timeline';
@@ -252,7 +252,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
       )}
       <ObjectFindings
         of={{ stream: stream.name, consumer: consumer.name }}
-        only={({ kind }) => Boolean(owner) || !STALL_FINDINGS.includes(kind)}
+        only={(finding) => Boolean(owner) || addsToStallNote(finding)}
       />
       <RedriveNote account={account} stream={stream.name} consumer={consumer.name} redrive={consumer.status?.redrive} />
       <Section

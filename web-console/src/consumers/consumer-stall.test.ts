@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { makeConsumer } from '../../testing/seed';
 import { consumerStatus } from '../../testing/troubled';
 import type { Consumer } from '../api/types';
-import { stallOf, type Worker } from './consumer-stall';
+import { addsToStallNote, stallOf, type Worker } from './consumer-stall';
 
 const at = (time: string) => `2030-01-10T${time}:00Z`;
 const position = (last_active: string | null) => ({ consumer_seq: '0', stream_seq: '0', last_active });
@@ -47,4 +47,10 @@ it('advises a higher limit only while acks come, and dead letters only for messa
   expect(advised('fault ack_window_full', ACKED)).toEqual([]);
   expect(advised('watch ack_window_full', ACKED)).toEqual(['raise the limit']);
   expect(advised('fault ack_window_full', rejected)).toEqual(['turn on dead letters']);
+});
+
+it('leaves a finding on lag to the stall note, unless it names a key', () => {
+  expect(addsToStallNote({ kind: 'consumer_behind', evidence: [{ label: 'Lag' }] })).toBe(false);
+  expect(addsToStallNote({ kind: 'consumer_behind', evidence: [{ label: 'Waiting in the key' }] })).toBe(true);
+  expect(addsToStallNote({ kind: 'no_dead_letters', evidence: [] })).toBe(true);
 });

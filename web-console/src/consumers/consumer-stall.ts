@@ -22,7 +22,14 @@ export interface Worker {
 type Words = Omit<Stall, 'reason' | 'state'>;
 
 /** The kinds of finding that the stall note already tells, from live figures. */
-export const STALL_FINDINGS = ['consumer_stuck', 'consumer_behind', 'dead_letters_refused'];
+const STALL_FINDINGS = ['consumer_stuck', 'consumer_behind', 'dead_letters_refused'];
+
+/** A finding that names a key says more than the stall note. The advisor gives it this figure. */
+const KEY_FIGURE = 'Waiting in the key';
+
+export function addsToStallNote({ kind, evidence }: { kind: string; evidence: readonly { label: string }[] }): boolean {
+  return !STALL_FINDINGS.includes(kind) || evidence.some(({ label }) => label === KEY_FIGURE);
+}
 
 /** True when as many messages are unacknowledged as may be. */
 function atAckLimit(consumer: Consumer): boolean {
