@@ -42,6 +42,23 @@ func TestQuickstartApplies(t *testing.T) {
 	}})
 }
 
+func TestJobQueueApplies(t *testing.T) {
+	f := serve(t)
+	content, err := os.ReadFile(filepath.Join("..", "..", "examples", "job-queue", "main.tf"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	resources := string(content[strings.Index(string(content), `resource "`):])
+	if guide, err := os.ReadFile(filepath.Join("..", "..", "..", "docs", "guide", "job-queues.md")); !strings.Contains(string(guide), resources) {
+		t.Errorf("the guide's page on job queues does not show this example (%v)", err)
+	}
+	config := f.with("%s", accountBase+strings.ReplaceAll(resources, "var.account", "penstock_account.a.id"))
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: config, Check: resource.TestCheckResourceAttr("penstock_consumer.worker", "dead_letter_subject", "failed.jobs")},
+		{Config: config, ConfigPlanChecks: emptyPlan},
+	}})
+}
+
 // quickstart without its own provider blocks.
 func quickstart(t *testing.T) string {
 	t.Helper()

@@ -1,4 +1,5 @@
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { GuardedLink } from '../frame/GuardedLink';
 import { PageHead } from '../ui/Page';
 import { Empty } from '../ui/states';
 import { ConsumerList } from './ConsumerList';
@@ -14,7 +15,14 @@ export function ConsumersPage() {
         tab="Consumers"
         title="Consumers"
         facts={<span>Lag counts the messages not yet acknowledged. Time lag is the age of the oldest.</span>}
-        actions={<CreateConsumer account={account} />}
+        actions={
+          <>
+            <GuardedLink needs="streams:write" to="/accounts/$account/consumers/~job-queue" params={{ account }}>
+              Create job queue
+            </GuardedLink>
+            <CreateConsumer account={account} />
+          </>
+        }
       />
       <ConsumerList
         key={account}

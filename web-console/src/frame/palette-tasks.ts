@@ -21,6 +21,7 @@ const ORG = '/orgs/$org';
 /** What people come to do, with the other names that they know it by. */
 export const TASKS = [
   task('Create stream', `${ACCOUNT}/streams/~new`, 'new add'),
+  task('Create job queue', `${ACCOUNT}/consumers/~job-queue`, 'new add work tasks fair'),
   task('Create credential', `${ACCOUNT}/credentials`, 'new add user creds', { create: true }),
   task('Create KV bucket', `${ACCOUNT}/kv/~new`, 'new add'),
   task('Create object bucket', `${ACCOUNT}/objects/~new`, 'new add'),

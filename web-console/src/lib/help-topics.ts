@@ -12,6 +12,7 @@ export const TOPICS: Record<string, Topic> = {
   'streams-and-replicas': { routes: ['streams', 'cluster'] },
   'stream-policies': { routes: ['settings'], codes: /protect/ },
   consumers: { routes: ['consumers'] },
+  'job-queues': { routes: ['~job-queue'] },
   messages: { routes: ['messages'] },
   'kv-and-objects': { routes: ['kv', 'objects'] },
   'retries-and-dead-letters': { routes: ['dead-letters'] },

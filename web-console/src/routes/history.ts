@@ -14,6 +14,15 @@ const consumerList = createRoute({
   component: lazyRouteComponent(() => import('../consumers/ConsumersPage'), 'ConsumersPage'),
 });
 
+const jobQueue = createRoute({
+  getParentRoute: () => account,
+  path: '/consumers/~job-queue',
+  staticData: { crumb: { text: 'Create job queue' } },
+  validateSearch: (search: Record<string, unknown>): { ready?: string } =>
+    search.ready === undefined ? {} : { ready: String(search.ready) },
+  component: lazyRouteComponent(() => import('../job-queues/JobQueuePage'), 'JobQueuePage'),
+});
+
 const metrics = createRoute({
   getParentRoute: () => account,
   path: '/metrics',
@@ -21,4 +30,4 @@ const metrics = createRoute({
   component: lazyRouteComponent(() => import('../history/MetricsPage'), 'MetricsPage'),
 });
 
-export const historyRoutes = [consumerList, metrics] as const;
+export const historyRoutes = [consumerList, jobQueue, metrics] as const;

@@ -1,7 +1,7 @@
 import { entryOf } from './streams';
 import { ACCOUNT, type Call, DRY_RUN, found, page, remove, routes } from '../call';
 import { iso, newId } from '../ids';
-import { makeStream, type TestingState } from '../seed';
+import { makeConsumer, makeStream, type TestingState } from '../seed';
 
 const MAX_DISCARDED = 10;
 
@@ -44,6 +44,12 @@ function redrive(call: Call) {
 export const consumersRoutes = [
   routes(ACCOUNT, {
     'GET /streams/{stream}/consumers': (call) => page(entryOf(call).consumers.values()),
+    'POST /streams/{stream}/consumers': (call) => {
+      const { stream, consumers } = entryOf(call);
+      const made = makeConsumer(stream.name, String(call.body.name), call.body);
+      consumers.set(made.name, made);
+      return made;
+    },
     'GET /dead-letters': (call) => page(letters(call).reverse()),
     'dry:POST /dead-letters/actions/discard': discard,
     'POST /dead-letters/actions/discard': discard,
@@ -62,7 +68,10 @@ export const consumersRoutes = [
   routes(`${ACCOUNT}/streams/{stream}/consumers/{consumer}`, {
     GET: read,
     'dry:PATCH': (call) => ({ valid: true, consumer: read(call), changes: [] }),
-    PATCH: (call) => Object.assign(read(call), call.body, { etag: `"${newId('v')}"` }),
+    PATCH: (call) => {
+      const fields = Object.entries(call.body).map(([field, value]) => [field, value ?? undefined] as const);
+      return Object.assign(read(call), Object.fromEntries(fields), { etag: `"${newId('v')}"` });
+    },
     'dry:DELETE': () => ({ affected: { num_pending: '412', num_ack_pending: 24, num_waiting: 1 } }),
     DELETE: (call) => entryOf(call).consumers.delete(call.id),
     'GET /pending': (call) => page(entryOf(call).pending),
