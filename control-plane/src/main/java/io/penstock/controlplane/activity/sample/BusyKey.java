@@ -16,8 +16,4 @@ public record BusyKey(String name, long waiting, long running, long retrying) {
                         key.path("retrying").asLong()))
                 .toList();
     }
-
-    public long unacknowledged() {
-        return running + retrying;
-    }
 }

@@ -49,18 +49,17 @@ record StarvingKey(BusyKey key, String summary, String advice) {
                                 + "Send such an import in parts, or to a queue of its own."));
     }
 
+    /** Retries wait outside the window, although they count as unacknowledged. */
     private static Optional<StarvingKey> fillingTheWindow(List<BusyKey> keys, ConsumerInfo info) {
+        long window = info.isWindowFull() ? info.maxAckPending() : info.numAckPending();
         return keys.stream()
-                .max(Comparator.comparingLong(BusyKey::unacknowledged))
-                .filter(key -> isMost(key.unacknowledged(), info.numAckPending()))
+                .max(Comparator.comparingLong(BusyKey::running))
+                .filter(key -> isMost(key.running(), window))
                 .map(
                         key -> new StarvingKey(
                                 key,
-                                "%s has %s of the %s unacknowledged messages that fill the ack window. Other keys can start none."
-                                        .formatted(
-                                                named(key),
-                                                Figures.count(key.unacknowledged()),
-                                                Figures.count(info.numAckPending())),
+                                "%s has %s of the %s messages that fill the ack window. Other keys can start none."
+                                        .formatted(named(key), Figures.count(key.running()), Figures.count(window)),
                                 "Lower key_limit, or raise max_ack_pending, until one key can take only a small part of the window."));
     }
 

@@ -271,12 +271,23 @@ class ProblemsTest {
     }
 
     @Test
-    void namesTheKeyThatFillsTheAckWindow() {
-        String full = "stall_reason:'ack_window_full',"
-                + keys("{key:'zoe',waiting:900,running:1},{key:'acme',waiting:5,running:500,retrying:100}");
-        check(account(0, stream("", "", fair(1, "num_pending:905,num_ack_pending:1000", full))));
-        assertThat(finding().summary()).startsWith("The key “acme” has 600 of the 1,000 unacknowledged");
-        check(account(60, stream("", "", fair(1, "num_pending:905,num_ack_pending:1200", full))));
+    void namesTheKeyThatFillsTheAckWindowWhateverWaitsForARetry() {
+        String full = "stall_reason:'ack_window_full',";
+        String info = "num_pending:905,num_ack_pending:6000";
+        check(account(
+                0,
+                stream(
+                        "",
+                        "",
+                        fair(
+                                1,
+                                info,
+                                full + keys("{key:'zoe',waiting:900,running:1},{key:'acme',waiting:5,running:600}")))));
+        assertThat(finding().summary()).startsWith("The key “acme” has 600 of the 1,000 messages");
+        // The consumer's page tells such a finding by this label.
+        assertThat(finding().evidence()).extracting(Finding.Evidence::label).contains("Waiting in the key");
+        check(account(
+                60, stream("", "", fair(1, info, full + keys("{key:'acme',waiting:5,running:500,retrying:100}")))));
         assertThat(finding().summary()).doesNotContain("acme");
     }
 
