@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.userbound.UserConnections;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
@@ -105,6 +106,9 @@ public interface Account {
 
     /** Another node tells how many connections it has; limits count them. Zeros when it is gone. */
     void setRemoteConnections(String node, int connections, int leafNodes);
+
+    /** The connections of those users that have a bound. */
+    UserConnections userConnections();
 
     /** All subscriptions in the graph, of the server itself too. A snapshot. */
     Collection<Subscription> subscriptions();

@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.userbound.RollCall;
 import io.penstock.broker.ratelimit.RateLimit;
 
 /** Is told what happens to connections. Calls come on the connection's event loop and must not block. */
@@ -28,6 +29,12 @@ public interface BrokerEvents {
 
     /** Connections were bound to or left the account. */
     default void accountConnectionsChanged(Account account) {}
+
+    /** The other nodes must be told how many connections a bounded user has here. From any thread. */
+    default void userConnectionsChanged(Account account, String user) {}
+
+    /** A login waits at its user's bound. */
+    default void rollCalled(Account account, RollCall call) {}
 
     default void lameDuckStarted() {}
 

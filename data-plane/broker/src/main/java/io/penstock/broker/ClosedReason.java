@@ -17,6 +17,7 @@ public enum ClosedReason {
     INCORRECT_PORT("Incorrect Port"),
     MAX_CONNECTIONS_EXCEEDED("Maximum Connections Exceeded"),
     MAX_ACCOUNT_CONNECTIONS_EXCEEDED("Maximum Account Connections Exceeded"),
+    MAX_USER_CONNECTIONS_EXCEEDED("Maximum User Connections Exceeded"),
     MAX_PAYLOAD_EXCEEDED("Maximum Message Payload Exceeded"),
     MAX_CONTROL_LINE_EXCEEDED("Maximum Control Line Exceeded"),
     MAX_SUBSCRIPTIONS_EXCEEDED("Maximum Subscriptions Exceeded"),

@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.userbound.ConnectionBound;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.claims.RateLimits;
 
@@ -10,8 +11,13 @@ import io.penstock.claims.RateLimits;
  * @param maxPayload bytes of a message, headers included
  * @param rates shared by its connections to this node
  */
-public record UserLimits(long maxSubscriptions, long maxPayload, RateLimits rates) {
+public record UserLimits(long maxSubscriptions, long maxPayload, RateLimits rates, ConnectionBound connections) {
     public static final UserLimits UNLIMITED = new UserLimits(-1, -1);
+
+    /** Limits without a bound on connections. */
+    public UserLimits(long maxSubscriptions, long maxPayload, RateLimits rates) {
+        this(maxSubscriptions, maxPayload, rates, ConnectionBound.NONE);
+    }
 
     /** Limits without rates. */
     public UserLimits(long maxSubscriptions, long maxPayload) {
@@ -24,7 +30,7 @@ public record UserLimits(long maxSubscriptions, long maxPayload, RateLimits rate
         return new UserLimits(
                 lowest(lowest(maxSubscriptions, account.maxSubscriptions()), subscriptions),
                 lowest(lowest(maxPayload, account.maxPayload()), server.maxPayload()),
-                rates);
+                rates, connections);
     }
 
     /** The lower of two limits of which -1 means none. */

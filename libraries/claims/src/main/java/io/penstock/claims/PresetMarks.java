@@ -1,12 +1,19 @@
 package io.penstock.claims;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.List;
+
 /**
- * Entries of an allow list that narrow its other entries, because no subject pattern can say "the client's own". A server that does
+ * Entries of a permission list that narrow a user's rights where no subject pattern can, as for "the client's own". A server that does
  * not know them reads them as subjects that nobody uses, and so admits the same clients.
  */
 public final class PresetMarks {
     /** Where clients get their replies by default. */
     public static final String SHARED_INBOX = "_INBOX.>";
+
+    /** Begins the inboxes that belong to one user each. */
+    public static final String PRIVATE_INBOX_PREFIX = "_INBOX_";
 
     /** With this subscribe entry, {@link #SHARED_INBOX} and leading wildcards cover only an inbox that the client names. */
     public static final String OWN_INBOXES = "_INBOX.$OWN";
@@ -22,7 +29,26 @@ public final class PresetMarks {
 
     public static final String OWN_TOKEN = "$OWN";
 
+    private static final Pattern CONNECTIONS = Pattern.compile("\\$SYS\\.\\$CONNECTIONS\\.([1-9]\\d{0,8})");
+    private static final String CONNECTIONS_PREFIX = "$SYS.$CONNECTIONS.";
+
     private PresetMarks() {}
+
+    /** With this entry in the publish deny list, a user has at most so many connections in a cluster. */
+    public static String connections(long most) {
+        return CONNECTIONS_PREFIX + most;
+    }
+
+    /** The lowest bound of {@link #connections} in a publish deny list, or -1 if it has none. */
+    public static int connectionsIn(List<String> denied) {
+        return denied.stream()
+                .filter(entry -> entry.startsWith(CONNECTIONS_PREFIX))
+                .map(CONNECTIONS::matcher)
+                .filter(Matcher::matches)
+                .mapToInt(mark -> Integer.parseInt(mark.group(1)))
+                .min()
+                .orElse(-1);
+    }
 
     /**
      * With this publish entry, the entries for any consumer of the stream cover only those that the same owner created. Entries that

@@ -46,7 +46,7 @@ record DeviceTopics(List<String> publish, List<String> subscribe) {
             List.of("MQTT", "MQTT_WS"),
             null,
             true,
-            null);
+            null, ScopeTemplate.DEFAULT_CONNECTIONS);
 
     /** Trims the filters and drops repeats, or fails with 422. A list may be null. */
     static DeviceTopics checked(List<String> publish, List<String> subscribe) {

@@ -247,9 +247,9 @@ public class GroupResource {
         CredentialViews.SigningKeyGroup before = views.group(row);
         row.name = patch.name() == null ? row.name : patch.name();
         row.description = patch.description() == null ? row.description : patch.description();
-        row.template = patch.template() == null
-                ? row.template
-                : factory.write(patch.template().orPresetsOf(before.template()).withDefaults());
+        if (patch.template() != null) {
+            factory.store(row, patch.template().orKeptFrom(before.template()).withDefaults());
+        }
         Outcome<CredentialViews.SigningKeyGroup> outcome = Outcome.changed(before, views.group(row));
         if (commands.changes(outcome).isEmpty()) {
             return outcome;

@@ -102,7 +102,7 @@ public class SiteUsers {
                 LEAF_TYPES,
                 from.sourceCidrs(),
                 false,
-                from.presets());
+                from.presets(), from.connections());
     }
 
     static String freeName(String wanted, Predicate<String> taken) {

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.account;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.platform.audit.Audit;
@@ -120,7 +121,7 @@ public class Accounts {
         group.accountId = accountId;
         group.name = name;
         group.description = description == null ? "" : description;
-        group.template = write(template == null ? ScopeTemplate.everything() : template.withDefaults());
+        store(group, template == null ? ScopeTemplate.everything() : template.forNewGroup());
         group.desiredGeneration = 1;
         group.syncState = "syncing";
         group.syncSince = now;
@@ -142,7 +143,15 @@ public class Accounts {
     }
 
     public ScopeTemplate template(GroupEntity group) {
-        return read(group.template, ScopeTemplate.class);
+        return read(group.template, ScopeTemplate.class)
+                .withConnections(group.userConnections == null ? -1 : group.userConnections);
+    }
+
+    /** The bound has a column, because a replica of the previous release refuses JSON with a field that it does not know. */
+    public void store(GroupEntity group, ScopeTemplate template) {
+        ObjectNode fields = json.valueToTree(template);
+        group.template = write(fields.without("connections"));
+        group.userConnections = template.connections();
     }
 
     public String write(Object value) {

@@ -20,8 +20,11 @@ public class GroupEntity extends TenantEntity {
     public String name;
     public String description;
 
-    /** JSON of {@link ScopeTemplate}. */
+    /** JSON of {@link ScopeTemplate}, without its connections. */
     public String template;
+
+    /** Null in a group that an earlier release made. */
+    public Long userConnections;
 
     /** Whether the tenant holds the seed of {@link #publicKey} and signs user JWTs itself. */
     @Column(updatable = false)

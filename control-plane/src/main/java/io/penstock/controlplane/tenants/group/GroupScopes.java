@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.group;
 
+import io.penstock.claims.PresetMarks;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -41,7 +42,11 @@ public class GroupScopes {
     public ObjectNode forBroker(ScopeTemplate given) {
         ScopeTemplate template = compiled(given);
         ObjectNode out = json.createObjectNode();
-        out.set("publish", permission(template.publish(), true));
+        ObjectNode publish = permission(template.publish(), true);
+        if (template.connections() > 0) {
+            publish.withArrayProperty("deny").add(PresetMarks.connections(template.connections()));
+        }
+        out.set("publish", publish);
         out.set("subscribe", permission(template.subscribe(), false));
         if (template.responses() != null) {
             out.putObject("responses")

@@ -12,7 +12,7 @@ public record PermissionSet(
 
     /** The same as a template, whose rules of validity and of what stays closed hold for it too. */
     public ScopeTemplate asTemplate() {
-        return new ScopeTemplate(publish, subscribe, responses, null, null, null, null, null, null, null);
+        return new ScopeTemplate(publish, subscribe, responses, null, null, null, null, null, null, null, null);
     }
 
     public PermissionSet withDefaults() {

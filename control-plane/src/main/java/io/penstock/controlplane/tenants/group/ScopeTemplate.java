@@ -38,7 +38,16 @@ public record ScopeTemplate(
                         + "those of the allow lists are allowed. A patch that leaves `presets` out keeps them; an "
                         + "empty list removes them.",
                 maxItems = 32)
-        List<Preset> presets) {
+        List<Preset> presets,
+
+        @Doc("Connections of one user at a time, over all its credentials and the nodes of a region; -1 is unlimited. "
+                + "A bounded user also has at most twice as many consumers on each stream or bucket. "
+                + "A new group with the preset `inbox` gets 10, unless it is a service's; any other gets -1. "
+                + "A patch that leaves it out keeps it.")
+        Long connections) {
+    /** Of an end user or a device in a new group. */
+    public static final long DEFAULT_CONNECTIONS = 10;
+
     /** What a client may ask the system account through its own account: about itself. */
     static final String OWN_INFO = "$SYS.REQ.USER.INFO";
 
@@ -72,7 +81,7 @@ public record ScopeTemplate(
 
     /** Everything in the account. */
     public static ScopeTemplate everything() {
-        return new ScopeTemplate(null, null, null, null, null, null, null, null, null, null).withDefaults();
+        return new ScopeTemplate(null, null, null, null, null, null, null, null, null, null, null).withDefaults();
     }
 
     public ScopeTemplate withDefaults() {
@@ -87,12 +96,28 @@ public record ScopeTemplate(
                 connectionTypes == null ? List.of() : List.copyOf(connectionTypes),
                 sourceCidrs == null ? List.of() : List.copyOf(sourceCidrs),
                 bearer != null && bearer,
-                presets == null ? List.of() : List.copyOf(presets));
+                presets == null ? List.of() : List.copyOf(presets),
+                connections == null ? -1 : connections);
     }
 
-    /** Keeps the earlier presets if this template leaves them out, so that a client that does not know them opens nothing. */
-    public ScopeTemplate orPresetsOf(ScopeTemplate earlier) {
-        return presets == null ? with(new PermissionSet(publish, subscribe, responses), earlier.presets()) : this;
+    /** As {@link #withDefaults}, with a bound on the connections of end users. A service's instances share one user. */
+    public ScopeTemplate forNewGroup() {
+        ScopeTemplate own = withDefaults();
+        boolean serves = own.isService() && (own.has(Preset.Kind.CONSUME) || own.has(Preset.Kind.RESPOND));
+        return connections == null && own.has(Preset.Kind.INBOX) && !serves
+                ? own.withConnections(DEFAULT_CONNECTIONS)
+                : own;
+    }
+
+    public ScopeTemplate withConnections(Long most) {
+        return new ScopeTemplate(
+                publish, subscribe, responses, subscriptions, payloadBytes, dataBytes, connectionTypes, sourceCidrs, bearer, presets, most);
+    }
+
+    /** Keeps the earlier presets and bound if this template leaves them out, so that a client that does not know them opens nothing. */
+    public ScopeTemplate orKeptFrom(ScopeTemplate earlier) {
+        return with(new PermissionSet(publish, subscribe, responses), presets == null ? earlier.presets() : presets)
+                .withConnections(connections == null ? earlier.connections() : connections);
     }
 
     /** The same rights without presets: their subjects are added to the allow lists, which then are never empty. */
@@ -231,6 +256,6 @@ public record ScopeTemplate(
                 connectionTypes,
                 sourceCidrs,
                 bearer,
-                newPresets);
+                newPresets, connections);
     }
 }

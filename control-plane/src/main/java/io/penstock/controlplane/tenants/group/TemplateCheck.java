@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 @Singleton
 public class TemplateCheck {
     private static final int MOST = 1000;
+    private static final int MOST_CONNECTIONS = 10_000;
     private static final Set<String> CONNECTION_TYPES =
             Set.of("STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "MQTT_WS", "IN_PROCESS");
     private static final Pattern CIDR =
@@ -44,6 +45,7 @@ public class TemplateCheck {
         atLeastUnlimited(at + ".subscriptions", template.subscriptions(), wrong);
         atLeastUnlimited(at + ".payload_bytes", template.payloadBytes(), wrong);
         atLeastUnlimited(at + ".data_bytes", template.dataBytes(), wrong);
+        connections(at + ".connections", template.connections(), wrong);
         each(at + ".connection_types", template.connectionTypes(), CONNECTION_TYPES::contains, wrong);
         each(at + ".source_cidrs", template.sourceCidrs(), TemplateCheck::isCidr, wrong);
         if (template.presets() != null) {
@@ -113,6 +115,13 @@ public class TemplateCheck {
             if (values.get(i) == null || !allowed.test(values.get(i))) {
                 wrong.add(body(field + "[" + i + "]", "value", "this value is not allowed here"));
             }
+        }
+    }
+
+    private static void connections(String field, Long most, List<InvalidParameter> wrong) {
+        if (most != null && most != -1 && (most < 1 || most > MOST_CONNECTIONS)) {
+            String zero = most == 0 ? "; to keep a user out, disable it" : "";
+            wrong.add(body(field, "range", "from 1 to " + MOST_CONNECTIONS + " for each user, or -1 for unlimited" + zero));
         }
     }
 

@@ -29,7 +29,7 @@ class GroupScopesTest {
                 List.of("MQTT"),
                 List.of("192.0.2.0/24"),
                 true,
-                null));
+                null, null));
 
         assertThat(SampleOf.json("sent:" + sent).path("sent")).isEqualTo(SampleOf.json("""
                 publish:{allow:['pub','$SYS.REQ.USER.INFO'],deny:['no.pub','$SYS.ACCOUNT.>','$SYS.SERVER.>',

@@ -46,7 +46,7 @@ class PresetTest {
                 new Preset(Kind.PUBLISH, List.of("clicks.>"), null, null, null),
                 new Preset(Kind.SUBSCRIBE, List.of(ofPreset), null, null, null));
         SubjectPermission listed = new SubjectPermission(List.of(ofList), null);
-        ScopeTemplate template = new ScopeTemplate(null, listed, null, null, null, null, null, null, null, presets);
+        ScopeTemplate template = new ScopeTemplate(null, listed, null, null, null, null, null, null, null, presets, null);
         assertThat(template.compiled().subscribe().allow().contains("_INBOX.$OWN"))
                 .isEqualTo(marked);
     }
@@ -56,7 +56,7 @@ class PresetTest {
         List<Preset> all = List.of(new Preset(Kind.PUBLISH, List.of(">"), null, null, null));
         assertThat(template(all.getFirst()).compiled().publish().allow()).contains("$JS.$NAMED");
         SubjectPermission listed = new SubjectPermission(List.of(">"), null);
-        ScopeTemplate written = new ScopeTemplate(listed, null, null, null, null, null, null, null, null, all);
+        ScopeTemplate written = new ScopeTemplate(listed, null, null, null, null, null, null, null, null, all, null);
         assertThat(written.compiled().publish().allow()).doesNotContain("$JS.$NAMED");
     }
 
@@ -96,7 +96,7 @@ class PresetTest {
         for (String entry : List.of("$JS.API.STREAM.NAMES", "$JS.API.STREAM.LIST", ">")) {
             SubjectPermission written = new SubjectPermission(List.of(entry), null);
             ScopeTemplate wider =
-                    new ScopeTemplate(written, null, null, null, null, null, null, null, null, List.of(bucket));
+                    new ScopeTemplate(written, null, null, null, null, null, null, null, null, List.of(bucket), null);
             assertThat(wider.compiled().publish().allow()).doesNotContain(mark);
         }
     }
@@ -113,7 +113,7 @@ class PresetTest {
         assertThat(List.of(
                         template(named, any),
                         template(named, new Preset(Kind.READ_KV, null, null, null, "b")),
-                        new ScopeTemplate(info, null, null, null, null, null, null, null, null, List.of(named))))
+                        new ScopeTemplate(info, null, null, null, null, null, null, null, null, List.of(named), null)))
                 .noneMatch(template -> template.compiled().publish().allow().contains(mark));
     }
 
@@ -188,9 +188,9 @@ class PresetTest {
         PermissionSet defaults = new PermissionSet(new SubjectPermission(List.of(">"), null), null, null);
         assertThat(mayPublish(template(LISTEN).orPermissions(defaults), "prices.new"))
                 .isFalse();
-        assertThat(defaults.asTemplate().orPresetsOf(template(LISTEN)).presets())
+        assertThat(defaults.asTemplate().orKeptFrom(template(LISTEN)).presets())
                 .containsExactly(LISTEN);
-        assertThat(template().orPresetsOf(template(LISTEN)).presets()).isEmpty();
+        assertThat(template().orKeptFrom(template(LISTEN)).presets()).isEmpty();
     }
 
     @Test
@@ -283,6 +283,6 @@ class PresetTest {
     }
 
     private static ScopeTemplate template(Preset... presets) {
-        return new ScopeTemplate(null, null, null, null, null, null, null, null, null, List.of(presets));
+        return new ScopeTemplate(null, null, null, null, null, null, null, null, null, List.of(presets), null);
     }
 }

@@ -41,7 +41,7 @@ class TemplateCheckTest {
 
     private static void validateSource(String cidr) {
         new TemplateCheck()
-                .validate(new ScopeTemplate(null, null, null, null, null, null, null, List.of(cidr), null, null));
+                .validate(new ScopeTemplate(null, null, null, null, null, null, null, List.of(cidr), null, null, null));
     }
 
     @Test
@@ -63,7 +63,7 @@ class TemplateCheckTest {
         "0, 0, -2, template.data_bytes"
     })
     void aLimitIsAtLeastMinusOne(long subscriptions, long payload, long data, String refused) {
-        var template = new ScopeTemplate(null, null, null, subscriptions, payload, data, null, null, null, null);
+        var template = new ScopeTemplate(null, null, null, subscriptions, payload, data, null, null, null, null, null);
         assertThat(refusal(() -> new TemplateCheck().validate(template))).isEqualTo(refused);
     }
 

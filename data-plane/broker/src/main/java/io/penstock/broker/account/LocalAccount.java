@@ -1,5 +1,7 @@
 package io.penstock.broker.account;
 
+import io.penstock.broker.userbound.RollCall;
+import io.penstock.broker.userbound.UserConnections;
 import io.penstock.broker.Account;
 import io.penstock.broker.AccountLimits;
 import io.penstock.broker.ClosedReason;
@@ -50,6 +52,7 @@ public final class LocalAccount implements RoutingAccount {
     private final AccountMemory memory;
     private final InterestGraph graph;
     private final AccountConnections connections;
+    private final UserConnections userConnections;
     private final LongAdder slowConsumers = new LongAdder();
 
     /** Orders admissions against restrictions, and changes of the JetStream limits and mappings. */
@@ -77,6 +80,9 @@ public final class LocalAccount implements RoutingAccount {
         this.graph = new InterestGraph(name, memory, context.routers().lanes().count(), announcer);
         this.mappings = context.node().options().leaves().domainMappings(name);
         this.connections = new AccountConnections(context.node().identity().name());
+        this.userConnections = new UserConnections(
+                context.node().identity().name(),
+                user -> context.events().tell(listener -> listener.userConnectionsChanged(this, user)));
     }
 
     // Connections.
@@ -98,6 +104,17 @@ public final class LocalAccount implements RoutingAccount {
         if (connections.release(connection)) {
             context.events().tell(listener -> listener.accountConnectionsChanged(this));
         }
+    }
+
+    @Override
+    public UserConnections userConnections() {
+        return userConnections;
+    }
+
+    /** Holds a roll call on every node of the cluster. */
+    public void callRoll(RollCall call) {
+        userConnections.answer(call, System.nanoTime());
+        context.events().tell(listener -> listener.rollCalled(this, call));
     }
 
     @Override

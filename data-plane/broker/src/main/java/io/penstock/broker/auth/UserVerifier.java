@@ -1,5 +1,7 @@
 package io.penstock.broker.auth;
 
+import io.penstock.claims.PresetMarks;
+import io.penstock.broker.userbound.ConnectionBound;
 import io.penstock.broker.Account;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.ConnectRequest;
@@ -113,7 +115,7 @@ final class UserVerifier {
         Identity identity =
                 new Identity(claims.subject(), null, null, null, null, claims.tags(), end, Identity.USER_EXPIRED);
         Permissions permissions = PermissionRules.compile(PermissionRules.of(limits.permissions()), null);
-        return new AuthResult.Accepted(account, identity, permissions, bounds(claims, limits));
+        return new AuthResult.Accepted(account, identity, permissions, bounds(claims, limits, ConnectionBound.NONE));
     }
 
     private static void requireDirect(UserClaims claims, io.penstock.claims.UserLimits limits) throws RefusedException {
@@ -129,8 +131,8 @@ final class UserVerifier {
         }
     }
 
-    private static UserLimits bounds(UserClaims claims, io.penstock.claims.UserLimits limits) throws RefusedException {
-        return new UserLimits(ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()), rates(claims));
+    private static UserLimits bounds(UserClaims claims, io.penstock.claims.UserLimits limits, ConnectionBound connections) throws RefusedException {
+        return new UserLimits(ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()), rates(claims), connections);
     }
 
     /** Checks the source and the time of day; gives the end of the time window, or null without one. */
@@ -228,7 +230,28 @@ final class UserVerifier {
                 limits.bearerToken(),
                 null,
                 TenantKeys.isTenantHeld(account.claims(), claims.issuer()));
-        return new AuthResult.Accepted(account.account(), identity, permissions, bounds(claims, limits));
+        String group = key.map(SigningKey::scope).map(SigningKey.Scope::role).orElse(claims.issuer());
+        ConnectionBound connections = connections(claims, limits.permissions(), group, identity.tenantSigned());
+        return new AuthResult.Accepted(account.account(), identity, permissions, bounds(claims, limits, connections));
+    }
+
+    /**
+     * A user's name outlasts its keys. A tenant may sign many users with one name or none, so their private inbox counts first.
+     */
+    private static ConnectionBound connections(
+            UserClaims claims, io.penstock.claims.Permissions rights, String group, boolean tenantSigned) {
+        int most = PresetMarks.connectionsIn(rights.publish().deny());
+        if (most < 0) {
+            return ConnectionBound.NONE;
+        }
+        List<String> inboxes = rights.subscribe().allow().stream()
+                .filter(entry ->
+                        tenantSigned && entry.startsWith(PresetMarks.PRIVATE_INBOX_PREFIX) && !entry.contains(claims.subject()))
+                .sorted()
+                .toList();
+        String name = claims.registered().name();
+        String user = !inboxes.isEmpty() ? "inbox " + inboxes : name.isEmpty() ? "key " + claims.subject() : "name " + name;
+        return ConnectionBound.of(group + " " + user, most);
     }
 
     static RateLimits rates(UserClaims claims) throws RefusedException {

@@ -1,5 +1,6 @@
 package io.penstock.broker.client;
 
+import io.penstock.broker.userbound.ConnectionBound;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.ClosedReason;
@@ -31,7 +32,7 @@ public final class Login {
     private enum Stage {
         /** CONNECT is awaited. */
         NEW,
-        /** The authenticator has not answered yet. */
+        /** The authenticator has not answered yet, or the login waits at its user's bound. */
         AUTHENTICATING,
         /** Bound to an account. */
         CONNECTED,
@@ -45,8 +46,11 @@ public final class Login {
     private Stage stage = Stage.NEW;
     private ScheduledFuture<?> authTimer;
     private ScheduledFuture<?> expiryTimer;
-    /** Null unless an answer of the authenticator is awaited. */
+    /** Null unless the login waits in that stage. */
     private ReadPause authenticating;
+
+    /** Null while the user has no bound on connections. */
+    private UserPlace place;
 
     private int maxPayload;
 
@@ -103,9 +107,44 @@ public final class Login {
             return;
         }
         switch (answer) {
-            case AuthResult.Rejected rejected -> refuse(named(rejected));
-            case AuthResult.Accepted accepted -> bind(accepted);
+            case AuthResult.Rejected rejected -> {
+                refuse(named(rejected));
+                resumeInput();
+            }
+            case AuthResult.Accepted accepted -> takePlace(accepted);
         }
+    }
+
+    /** The user's bound comes first, so that its refused logins spend nothing of the account's rate of connects. */
+    private void takePlace(AuthResult.Accepted accepted) {
+        LocalAccount to = (LocalAccount) accepted.account();
+        identity = accepted.identity();
+        connection.setLabel(ConnectionLabel.of(connection.info(), request, to, identity));
+        ConnectionBound most = accepted.limits().connections();
+        if (most.isNone()) {
+            bind(to, accepted);
+            resumeInput();
+            return;
+        }
+        place = new UserPlace(connection, to, most);
+        place.take(taken -> {
+            if (taken) {
+                bind(to, accepted);
+            } else {
+                turnAway(to, ClosedReason.MAX_USER_CONNECTIONS_EXCEEDED, ErrorText.userConnections(most.most()));
+            }
+            resumeInput();
+        });
+    }
+
+    private void leavePlace() {
+        if (place != null) {
+            place.leave();
+            place = null;
+        }
+    }
+
+    private void resumeInput() {
         if (authenticating != null) {
             authenticating.resume();
             authenticating = null;
@@ -130,10 +169,7 @@ public final class Login {
         connection.close(rejected.reason(), rejected.error());
     }
 
-    private void bind(AuthResult.Accepted accepted) {
-        LocalAccount bound = (LocalAccount) accepted.account();
-        identity = accepted.identity();
-        connection.setLabel(ConnectionLabel.of(connection.info(), request, bound, identity));
+    private void bind(LocalAccount bound, AuthResult.Accepted accepted) {
         if (!connection.throttle().admitConnect(bound, accepted.limits().rates())) {
             return;
         }
@@ -186,8 +222,16 @@ public final class Login {
     }
 
     void replaceLimits(UserLimits changed) {
+        ConnectionBound most = changed.connections();
+        boolean rebound = stage == Stage.CONNECTED && !most.equals(limits.connections());
         limits = changed;
         refreshLimits(true);
+        if (rebound && most.isNone()) {
+            leavePlace();
+        } else if (rebound && !connection.isClosing()) {
+            place = place == null ? new UserPlace(connection, account, most) : place;
+            place.rebind(most);
+        }
     }
 
     void replaceIdentity(Identity changed) {
@@ -246,6 +290,7 @@ public final class Login {
 
     /** Call when the connection has no subscriptions left. */
     void leaveAccount() {
+        leavePlace();
         LocalAccount bound = account;
         if (bound != null) {
             connection.throttle().close();
@@ -260,6 +305,7 @@ public final class Login {
     /** Ends everything; the connection's own list of subscriptions is kept for those who look at closed ones. */
     void stop() {
         stage = Stage.ENDED;
+        leavePlace();
         connection.throttle().close();
         if (authTimer != null) {
             authTimer.cancel(false);

@@ -91,6 +91,11 @@ public abstract class UserConnection extends AccountConnection implements Client
         return permissions().denyFilter(pattern, queue);
     }
 
+    /** The MQTT client id, once CONNECT is read; empty for other clients. */
+    protected String sessionId() {
+        return "";
+    }
+
     void unsubscribed(String sid) {}
 
     void subscribed(String subject) {}

@@ -74,6 +74,7 @@ public final class MqttConnection extends UserConnection {
 
     private Stage stage = Stage.NEW;
     private boolean version5;
+    private String givenClientId = "";
     private int maxMessageBytes;
     private long expirySeconds;
 
@@ -175,6 +176,7 @@ public final class MqttConnection extends UserConnection {
             stage = Stage.CONNECTING;
             connect = codec.decodeConnect(bytes, start, body, end);
             version5 = connect.terms().version5();
+            givenClientId = connect.terms().clientId();
             keepAlive().greeted();
             login.authenticate(connect.login());
         } else if (type == DISCONNECT) {
@@ -218,6 +220,11 @@ public final class MqttConnection extends UserConnection {
         } catch (PacketException e) {
             fail(e.refusal());
         }
+    }
+
+    @Override
+    protected String sessionId() {
+        return givenClientId;
     }
 
     private String clientId() {

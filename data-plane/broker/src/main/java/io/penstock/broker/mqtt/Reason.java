@@ -58,6 +58,7 @@ enum Reason {
                     PROXY_REQUIRED -> NOT_AUTHORIZED;
             case MAX_CONNECTIONS_EXCEEDED,
                     MAX_ACCOUNT_CONNECTIONS_EXCEEDED,
+ MAX_USER_CONNECTIONS_EXCEEDED,
                     MAX_SUBSCRIPTIONS_EXCEEDED,
                     SLOW_CONSUMER_PENDING_BYTES,
                     SLOW_CONSUMER_WRITE_DEADLINE,
@@ -65,6 +66,7 @@ enum Reason {
                     SUBSCRIPTION_MEMORY_EXCEEDED,
                     INPUT_MEMORY_EXCEEDED -> QUOTA_EXCEEDED;
             case CONNECT_RATE_EXCEEDED -> CONNECT_RATE_EXCEEDED;
+            case DUPLICATE_CLIENT_ID -> TAKEN_OVER;
             case STALE_CONNECTION -> KEEP_ALIVE_TIMEOUT;
             case SERVER_SHUTDOWN -> SHUTTING_DOWN;
             case KICKED -> ADMINISTRATIVE_ACTION;

@@ -21,6 +21,7 @@ final class ClusterConnections implements ClusterView.Listener {
     private final Broker broker;
     private final SystemEvents events;
     private final ScheduledExecutorService timer;
+    private final ClusterUsers users;
 
     /** Server ids of nodes by name: numbers of another process of that name are old. */
     private final Map<String, String> present = new ConcurrentHashMap<>();
@@ -29,19 +30,35 @@ final class ClusterConnections implements ClusterView.Listener {
         this.broker = broker;
         this.events = events;
         this.timer = timer;
+        this.users = new ClusterUsers(broker, timer);
     }
 
     void start(Account system) {
-        var _ = system.subscribe("$SYS.ACCOUNT.*.SERVER.CONNS", null, message -> {
-            if (message.connection() == null) {
-                read(message.payload());
-            }
-            return 1;
-        });
+        subscribe(
+                system,
+                "$SYS.ACCOUNT.*.SERVER.CONNS",
+                (node, account, event) -> account.setRemoteConnections(
+                        node, event.path("conns").asInt(), event.path("leafnodes").asInt()));
+        subscribe(system, ClusterUsers.SUBJECT, users::read);
+        broker.addEvents(users);
         broker.cluster().addListener(this);
     }
 
-    private void read(byte[] body) {
+    /** Takes what another node of the cluster tells about an account. */
+    private interface Reader {
+        void read(String node, Account account, ObjectNode event);
+    }
+
+    private void subscribe(Account system, String subject, Reader reader) {
+        var _ = system.subscribe(subject, null, message -> {
+            if (message.connection() == null) {
+                read(message.payload(), reader);
+            }
+            return 1;
+        });
+    }
+
+    private void read(byte[] body, Reader reader) {
         ObjectNode event = Json.parse(body);
         if (event == null) {
             return;
@@ -52,9 +69,7 @@ final class ClusterConnections implements ClusterView.Listener {
         if (name.isEmpty() || id.equals(broker.identity().id()) || !id.equals(present.get(node))) {
             return;
         }
-        Account account = broker.accounts().getOrCreate(name);
-        account.setRemoteConnections(
-                node, event.path("conns").asInt(), event.path("leafnodes").asInt());
+        reader.read(node, broker.accounts().getOrCreate(name), event);
     }
 
     @Override
@@ -66,6 +81,7 @@ final class ClusterConnections implements ClusterView.Listener {
         forget(node.name());
         for (long millis : TELL_AFTER_MILLIS) {
             var _ = timer.schedule(events::publishAllConnections, millis, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(users::tellAll, millis, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -76,6 +92,9 @@ final class ClusterConnections implements ClusterView.Listener {
     }
 
     private void forget(String node) {
-        broker.accounts().accounts().forEach(account -> account.setRemoteConnections(node, 0, 0));
+        broker.accounts().accounts().forEach(account -> {
+            account.setRemoteConnections(node, 0, 0);
+            account.userConnections().forgetNode(node);
+        });
     }
 }

@@ -80,6 +80,10 @@ public final class ErrorText {
         return ("-ERR '" + text + "'\r\n").getBytes(StandardCharsets.UTF_8);
     }
 
+    public static String userConnections(int most) {
+        return "maximum user connections exceeded: its signing-key group allows " + most;
+    }
+
     public static String publishDenied(String subject) {
         return "Permissions Violation for Publish to " + quote(subject);
     }

@@ -116,6 +116,13 @@ public final class KeepAlive {
         }
     }
 
+    /** Asks for a PONG now. A missing answer does not count towards the stale limit. */
+    public void ping() {
+        if (connection.isReadyForPing()) {
+            connection.send(PING);
+        }
+    }
+
     public void setMax(int pings) {
         max = pings;
     }
