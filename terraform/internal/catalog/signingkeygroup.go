@@ -104,6 +104,7 @@ func scope() kind.Attr {
 		allowDeny("publish", "Subjects to publish to"),
 		allowDeny("subscribe", "Subjects to subscribe to"),
 		responses(),
+		{Name: "connections", Type: kind.Int, Mode: kind.Follow, Min: -1, Max: 10000, Unset: unlimited, Doc: "Connections of one user at a time; -1 is unlimited. A new group for end users, with the preset `inbox`, gets 10"},
 		unset(number("subscriptions", "Subscriptions of one connection; -1 is unlimited"), unlimited),
 		unset(sizeOf("payload", "payload_bytes", "Largest message; -1 is the account's limit"), unlimitedSize),
 		unset(sizeOf("data", "data_bytes", "Bytes in flight; -1 is unlimited"), unlimitedSize),

@@ -11985,6 +11985,11 @@ export interface components {
             bearer?: boolean;
             /** @description What users may do, without JetStream's subjects. With a preset, only its subjects and those of the allow lists are allowed. A patch that leaves `presets` out keeps them; an empty list removes them. */
             presets?: components["schemas"]["Preset"][];
+            /**
+             * Format: int64
+             * @description Connections of one user at a time, over all its credentials and the nodes of a region; -1 is unlimited. A user may have twice as many of its own consumers on a stream, or watchers on a bucket. A new group with the preset `inbox` gets 10, unless it is a service's; any other gets -1. A patch that leaves it out keeps it.
+             */
+            connections?: number;
         };
         SecondFactorCode: {
             /** @description Six digits from the app, or a recovery code. Spaces, hyphens and case do not matter. */

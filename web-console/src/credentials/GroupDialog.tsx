@@ -17,6 +17,7 @@ import { SubjectList } from '../ui/SubjectChip';
 import { SubjectInput } from '../streams/SubjectInput';
 import { GroupKeyFields, type OwnKey } from './GroupKeyFields';
 import { PresetFields } from './PresetFields';
+import { connectionsText, readConnections } from './user-connections';
 
 type Template = SigningKeyGroup['template'];
 
@@ -129,7 +130,11 @@ export function GroupDialog({ account, group, onClose }: Props): React.ReactElem
   const [ownKey, setOwnKey] = useState<OwnKey | null>(null);
   // It also carries the fields that this form does not show, since a template is replaced whole.
   const [draft, setDraft] = useState<Template>(group?.template ?? { presets: [{ kind: 'publish' }] });
-  const { template, problem } = readDraft(draft);
+  const [bound, setBound] = useState(connectionsText(group?.template.connections));
+  const { template: rights, presets, problem: rightsProblem } = readDraft(draft);
+  const { problem: boundProblem, ...connections } = readConnections(bound, !group);
+  const template = { ...rights, ...connections };
+  const problem = rightsProblem ?? boundProblem;
   const unscoped = (group ?? ownKey)?.unscoped ?? false;
   const keyProblem = ownKey && publicKeyProblem(ownKey.public_key, 'account');
 
@@ -174,6 +179,17 @@ export function GroupDialog({ account, group, onClose }: Props): React.ReactElem
       <PlainField label="Description" optional value={description} onChange={setDescription} />
       {group ? null : <GroupKeyFields value={ownKey} onChange={setOwnKey} />}
       {unscoped ? null : <TemplateFields account={account} draft={draft} onChange={setDraft} />}
+      {unscoped ? null : (
+        <PlainField
+          label="Connections of each user"
+          optional
+          placeholder={!group && presets.some(({ kind }) => kind === 'inbox') ? '10 for end users' : 'Unlimited'}
+          help="At a time, over all of a user’s credentials. A dead connection gives way to a new one."
+          value={bound}
+          onChange={setBound}
+          error={boundProblem}
+        />
+      )}
     </FormDialog>
   );
 }

@@ -34,6 +34,11 @@ const FACTS: readonly Column<SigningKeyGroup>[] = [
         {group.template.presets?.length ? (
           <span className="tiny ink2 break">May {group.template.presets.map(presetWords).join('; ')}</span>
         ) : null}
+        {(group.template.connections ?? -1) > 0 ? (
+          <span className="tiny ink2">
+            At most {plural(group.template.connections ?? 0, 'connection')} for each user
+          </span>
+        ) : null}
       </div>
     ),
   },

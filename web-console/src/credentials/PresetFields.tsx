@@ -77,7 +77,7 @@ function Target({ preset, streams, onChange }: RowProps): React.ReactElement {
           label="Consumer"
           optional
           mono
-          help={`Without one, users may also create and delete consumers of the stream. With a private inbox or per-user subjects, they reach only their own, on subjects that they may subscribe to. ${PER_USER_HELP}`}
+          help={`Without one, users create their own and read the whole stream. To keep each user to their own events, add a private inbox and a “Subscribe” preset such as users.{{tag(id)}}.>. ${PER_USER_HELP}`}
           value={preset.consumer ?? ''}
           onChange={(consumer) => onChange({ ...preset, consumer })}
         />

@@ -47,6 +47,23 @@ it('gives each user an inbox and a bucket, and names the functions after a typo'
     { kind: 'write_kv', bucket: 'user-{{tag(id)}}' },
     { kind: 'inbox' },
   ]);
+  expect(state.groups[1]?.template).not.toHaveProperty('connections');
+});
+
+it("bounds and frees the connections of a group's users", async () => {
+  const state = freightState();
+  const { user } = renderApp(`${A}/credentials?tab=groups`, state);
+  await user.click(await button('Edit default'));
+  await user.type(await screen.findByLabelText(/Connections of each user/), '0');
+  await screen.findAllByText(/a whole number from 1 to 10,000/);
+  await user.type(screen.getByLabelText(/Connections of each user/), '{Backspace}1,000');
+  await user.click(await button('Save group'));
+  await screen.findByText('At most 1,000 connections for each user');
+
+  await user.click(await button('Edit default'));
+  await user.clear(await screen.findByLabelText(/Connections of each user/));
+  await user.click(await button('Save group'));
+  await expect.poll(() => state.groups.find(({ name }) => name === 'default')?.template.connections).toBe(-1);
 });
 
 it('signs an id in Go without changing its case', () => {

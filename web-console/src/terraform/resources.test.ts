@@ -43,6 +43,7 @@ it.each<[TerraformKind, object, string]>([
       template: {
         publish: { deny: ['a'] },
         subscribe: { deny: ['b'] },
+        connections: 3,
         subscriptions: 1,
         payload_bytes: 1024,
         data_bytes: 2048,
@@ -51,7 +52,7 @@ it.each<[TerraformKind, object, string]>([
         bearer: true,
       },
     },
-    'name = "n" account = "a" scope = { publish = { deny = ["a"] } subscribe = { deny = ["b"] } subscriptions = 1 payload = "1KiB" data = "2KiB" connection_types = ["MQTT"] source_cidrs = ["::1"] bearer = true }',
+    'name = "n" account = "a" scope = { publish = { deny = ["a"] } subscribe = { deny = ["b"] } connections = 3 subscriptions = 1 payload = "1KiB" data = "2KiB" connection_types = ["MQTT"] source_cidrs = ["::1"] bearer = true }',
   ],
   [
     'user',

@@ -66,7 +66,10 @@ export const credentialsRoutes = [
       return { user, issuance, jwt: JWT, creds: body.public_key || password ? null : CREDS, password, code: null };
     },
   }),
-  routes('/v1/signing-key-groups/{group}', { DELETE: ({ state, id }) => remove(state.groups, (row) => row.id === id) }),
+  routes('/v1/signing-key-groups/{group}', {
+    PATCH: ({ state, id, body }) => Object.assign(found(state.groups.find((row) => row.id === id)), body),
+    DELETE: ({ state, id }) => remove(state.groups, (row) => row.id === id),
+  }),
   routes('/v1/users/{user}', {
     'GET /issuances': ({ state, id }) => page(state.issuances.filter(({ user_id }) => user_id === id)),
     PATCH: ({ state, id, body }) => {

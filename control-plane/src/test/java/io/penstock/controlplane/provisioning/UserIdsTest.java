@@ -87,6 +87,33 @@ class UserIdsTest extends ApiTest {
         assertThat(patch(alone, "tags:['id:Ann','team:red']").status()).isEqualTo(200);
     }
 
+    @Test
+    void onlyANewGroupOfEndUsersHasABoundByDefaultAndAPatchKeepsIt() {
+        String inbox = "presets:[{kind:'inbox'}]";
+        Map.of(
+                        inbox,
+                        "10",
+                        inbox + ",connections:-1",
+                        "-1",
+                        "presets:[{kind:'inbox'},{kind:'consume',stream:'S'}]",
+                        "-1",
+                        OWN_SUBJECTS + ",connections:3",
+                        "3",
+                        OWN_SUBJECTS,
+                        "-1")
+                .forEach((template, bound) -> {
+                    String path = "/v1/signing-key-groups/" + group(template);
+                    assertThat(api.get(path).text("template.connections"))
+                            .as(template)
+                            .isEqualTo(bound);
+                    assertThat(patch(path, "template:{" + inbox + "}").text("template.connections"))
+                            .isEqualTo(bound);
+                    patch(path, "template:{connections:7}");
+                    assertThat(api.get(path).text("template.connections")).isEqualTo("7");
+                });
+        assertRefused(patch("/v1/signing-key-groups/" + tenant.group(), "template:{connections:0}"), "from 1 to 10000");
+    }
+
     private int openChecks() {
         try {
             return PostgresResource.force("update due_task set attempts = attempts where kind = 'issuance.check_id'");

@@ -33,6 +33,15 @@ class MqttTest extends PlanTest {
     }
 
     @Test
+    void theGroupOfDevicesBoundsTheirConnections() {
+        succeeded(create(tenant.api(), "a", List.of("a")));
+        assertThat(tenant.api()
+                        .get(tenant.accountPath() + "/signing-key-groups")
+                        .text("data.1.template.connections"))
+                .isEqualTo("10");
+    }
+
+    @Test
     void topicsComeBackAsTypedAndMistakesAreNamed() {
         List<String> topics = List.of(
                 "Köln/Press.7/#", "Köln/Press.7", "/a//+/", "/#", "#", "a:b/{{name()}}/x*", "x".repeat(230) + "/#");

@@ -1,6 +1,5 @@
 package io.penstock.broker;
 
-import io.penstock.broker.userbound.UserConnections;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
@@ -10,6 +9,7 @@ import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.ratelimit.AccountRateLimiter;
 import io.penstock.broker.tracing.TraceSampling;
+import io.penstock.broker.userbound.UserConnections;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.penstock.broker;
 
-import io.penstock.broker.userbound.RollCall;
 import io.penstock.broker.ratelimit.RateLimit;
+import io.penstock.broker.userbound.RollCall;
 
 /** Is told what happens to connections. Calls come on the connection's event loop and must not block. */
 public interface BrokerEvents {

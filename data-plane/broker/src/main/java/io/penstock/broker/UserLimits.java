@@ -1,7 +1,7 @@
 package io.penstock.broker;
 
-import io.penstock.broker.userbound.ConnectionBound;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.userbound.ConnectionBound;
 import io.penstock.claims.RateLimits;
 
 /**
@@ -30,7 +30,8 @@ public record UserLimits(long maxSubscriptions, long maxPayload, RateLimits rate
         return new UserLimits(
                 lowest(lowest(maxSubscriptions, account.maxSubscriptions()), subscriptions),
                 lowest(lowest(maxPayload, account.maxPayload()), server.maxPayload()),
-                rates, connections);
+                rates,
+                connections);
     }
 
     /** The lower of two limits of which -1 means none. */

@@ -1,8 +1,8 @@
 package io.penstock.claims;
 
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Entries of a permission list that narrow a user's rights where no subject pattern can, as for "the client's own". A server that does
@@ -11,9 +11,6 @@ import java.util.List;
 public final class PresetMarks {
     /** Where clients get their replies by default. */
     public static final String SHARED_INBOX = "_INBOX.>";
-
-    /** Begins the inboxes that belong to one user each. */
-    public static final String PRIVATE_INBOX_PREFIX = "_INBOX_";
 
     /** With this subscribe entry, {@link #SHARED_INBOX} and leading wildcards cover only an inbox that the client names. */
     public static final String OWN_INBOXES = "_INBOX.$OWN";
@@ -30,6 +27,8 @@ public final class PresetMarks {
     public static final String OWN_TOKEN = "$OWN";
 
     private static final Pattern CONNECTIONS = Pattern.compile("\\$SYS\\.\\$CONNECTIONS\\.([1-9]\\d{0,8})");
+    private static final String PRIVATE_INBOX_PREFIX = "_INBOX_";
+    private static final Pattern INBOX_OF_KEY = Pattern.compile(".*U[A-Z2-7]{55}\\.>");
     private static final String CONNECTIONS_PREFIX = "$SYS.$CONNECTIONS.";
 
     private PresetMarks() {}
@@ -37,6 +36,21 @@ public final class PresetMarks {
     /** With this entry in the publish deny list, a user has at most so many connections in a cluster. */
     public static String connections(long most) {
         return CONNECTIONS_PREFIX + most;
+    }
+
+    /**
+     * What tells a bounded user from the others of its group, and outlasts its keys: its name and its private inboxes. A tenant may
+     * sign many users with one name, or with none.
+     *
+     * @param subscribable the user's subscribe allow list
+     */
+    public static String userIdentity(String name, String key, List<String> subscribable) {
+        List<String> inboxes = subscribable.stream()
+                .filter(entry -> entry.startsWith(PRIVATE_INBOX_PREFIX)
+                        && !INBOX_OF_KEY.matcher(entry).matches())
+                .sorted()
+                .toList();
+        return name.isEmpty() && inboxes.isEmpty() ? key : name + "\n" + inboxes;
     }
 
     /** The lowest bound of {@link #connections} in a publish deny list, or -1 if it has none. */

@@ -46,7 +46,8 @@ record DeviceTopics(List<String> publish, List<String> subscribe) {
             List.of("MQTT", "MQTT_WS"),
             null,
             true,
-            null, ScopeTemplate.DEFAULT_CONNECTIONS);
+            null,
+            ScopeTemplate.DEFAULT_CONNECTIONS);
 
     /** Trims the filters and drops repeats, or fails with 422. A list may be null. */
     static DeviceTopics checked(List<String> publish, List<String> subscribe) {

@@ -102,7 +102,8 @@ public class SiteUsers {
                 LEAF_TYPES,
                 from.sourceCidrs(),
                 false,
-                from.presets(), from.connections());
+                from.presets(),
+                from.connections());
     }
 
     static String freeName(String wanted, Predicate<String> taken) {

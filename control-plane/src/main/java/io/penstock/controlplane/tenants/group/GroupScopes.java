@@ -1,9 +1,9 @@
 package io.penstock.controlplane.tenants.group;
 
-import io.penstock.claims.PresetMarks;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.PresetMarks;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.tenants.group.ScopeTemplate.SubjectPermission;

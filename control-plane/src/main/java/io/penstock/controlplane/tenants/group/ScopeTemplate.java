@@ -41,7 +41,7 @@ public record ScopeTemplate(
         List<Preset> presets,
 
         @Doc("Connections of one user at a time, over all its credentials and the nodes of a region; -1 is unlimited. "
-                + "A bounded user also has at most twice as many consumers on each stream or bucket. "
+                + "A user may have twice as many of its own consumers on a stream, or watchers on a bucket. "
                 + "A new group with the preset `inbox` gets 10, unless it is a service's; any other gets -1. "
                 + "A patch that leaves it out keeps it.")
         Long connections) {
@@ -111,7 +111,17 @@ public record ScopeTemplate(
 
     public ScopeTemplate withConnections(Long most) {
         return new ScopeTemplate(
-                publish, subscribe, responses, subscriptions, payloadBytes, dataBytes, connectionTypes, sourceCidrs, bearer, presets, most);
+                publish,
+                subscribe,
+                responses,
+                subscriptions,
+                payloadBytes,
+                dataBytes,
+                connectionTypes,
+                sourceCidrs,
+                bearer,
+                presets,
+                most);
     }
 
     /** Keeps the earlier presets and bound if this template leaves them out, so that a client that does not know them opens nothing. */
@@ -256,6 +266,7 @@ public record ScopeTemplate(
                 connectionTypes,
                 sourceCidrs,
                 bearer,
-                newPresets, connections);
+                newPresets,
+                connections);
     }
 }

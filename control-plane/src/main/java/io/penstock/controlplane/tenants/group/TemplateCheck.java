@@ -121,7 +121,8 @@ public class TemplateCheck {
     private static void connections(String field, Long most, List<InvalidParameter> wrong) {
         if (most != null && most != -1 && (most < 1 || most > MOST_CONNECTIONS)) {
             String zero = most == 0 ? "; to keep a user out, disable it" : "";
-            wrong.add(body(field, "range", "from 1 to " + MOST_CONNECTIONS + " for each user, or -1 for unlimited" + zero));
+            wrong.add(body(
+                    field, "range", "from 1 to " + MOST_CONNECTIONS + " for each user, or -1 for unlimited" + zero));
         }
     }
 

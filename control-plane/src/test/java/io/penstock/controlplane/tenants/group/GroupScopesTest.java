@@ -29,12 +29,13 @@ class GroupScopesTest {
                 List.of("MQTT"),
                 List.of("192.0.2.0/24"),
                 true,
-                null, null));
+                null,
+                5L));
 
         assertThat(SampleOf.json("sent:" + sent).path("sent")).isEqualTo(SampleOf.json("""
                 publish:{allow:['pub','$SYS.REQ.USER.INFO'],deny:['no.pub','$SYS.ACCOUNT.>','$SYS.SERVER.>',
                   '$SYS.REQ.SERVER.*.KICK','$SYS.REQ.SERVER.*.LDM','$SYS.REQ.SERVER.*.RELOAD',
-                  '$SYS.REQ.ACCOUNT.*.CLAIMS.>','$SYS.REQ.CLAIMS.>','$SYS.DEBUG.>']},
+                  '$SYS.REQ.ACCOUNT.*.CLAIMS.>','$SYS.REQ.CLAIMS.>','$SYS.DEBUG.>','$SYS.$CONNECTIONS.5']},
                 subscribe:{allow:['sub'],deny:['no.sub','$SYS.REQ.>','$SYS._INBOX.>','$SYS.DEBUG.>']},
                 responses:{max:4,ttl_seconds:120},subscriptions:1,payload_bytes:2,data:3,
                 connection_types:['MQTT'],source_cidrs:['192.0.2.0/24'],times:[],time_zone:'',bearer:true"""));

@@ -46,7 +46,8 @@ class PresetTest {
                 new Preset(Kind.PUBLISH, List.of("clicks.>"), null, null, null),
                 new Preset(Kind.SUBSCRIBE, List.of(ofPreset), null, null, null));
         SubjectPermission listed = new SubjectPermission(List.of(ofList), null);
-        ScopeTemplate template = new ScopeTemplate(null, listed, null, null, null, null, null, null, null, presets, null);
+        ScopeTemplate template =
+                new ScopeTemplate(null, listed, null, null, null, null, null, null, null, presets, null);
         assertThat(template.compiled().subscribe().allow().contains("_INBOX.$OWN"))
                 .isEqualTo(marked);
     }
@@ -188,8 +189,7 @@ class PresetTest {
         PermissionSet defaults = new PermissionSet(new SubjectPermission(List.of(">"), null), null, null);
         assertThat(mayPublish(template(LISTEN).orPermissions(defaults), "prices.new"))
                 .isFalse();
-        assertThat(defaults.asTemplate().orKeptFrom(template(LISTEN)).presets())
-                .containsExactly(LISTEN);
+        assertThat(defaults.asTemplate().orKeptFrom(template(LISTEN)).presets()).containsExactly(LISTEN);
         assertThat(template().orKeptFrom(template(LISTEN)).presets()).isEmpty();
     }
 

@@ -68,6 +68,21 @@ class TemplateCheckTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "-1,",
+        "1,",
+        "10000,",
+        "0, template.connections",
+        "-2, template.connections",
+        "10001, template.connections"
+    })
+    void aUserHasAtLeastOneConnection(long most, String refused) {
+        assertThat(refusal(() ->
+                        new TemplateCheck().validate(ScopeTemplate.everything().withConnections(most))))
+                .isEqualTo(refused);
+    }
+
+    @ParameterizedTest
     @CsvSource({"1000, 90s,", "1001, 90s, template.subscribe.deny", "1, soon, template.responses.ttl"})
     void listsAreBoundedAndResponsesHaveADuration(int entries, String ttl, String refused) {
         var permissions = new PermissionSet(

@@ -1,7 +1,5 @@
 package io.penstock.broker.account;
 
-import io.penstock.broker.userbound.RollCall;
-import io.penstock.broker.userbound.UserConnections;
 import io.penstock.broker.Account;
 import io.penstock.broker.AccountLimits;
 import io.penstock.broker.ClosedReason;
@@ -30,6 +28,8 @@ import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.userbound.RollCall;
+import io.penstock.broker.userbound.UserConnections;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;

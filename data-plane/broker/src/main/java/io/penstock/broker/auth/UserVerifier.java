@@ -1,7 +1,5 @@
 package io.penstock.broker.auth;
 
-import io.penstock.claims.PresetMarks;
-import io.penstock.broker.userbound.ConnectionBound;
 import io.penstock.broker.Account;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.ConnectRequest;
@@ -14,10 +12,12 @@ import io.penstock.broker.internal.OpenRegions;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.broker.resolver.TrustChain;
+import io.penstock.broker.userbound.ConnectionBound;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.ClaimLimit;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
+import io.penstock.claims.PresetMarks;
 import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.TenantKeys;
@@ -131,8 +131,11 @@ final class UserVerifier {
         }
     }
 
-    private static UserLimits bounds(UserClaims claims, io.penstock.claims.UserLimits limits, ConnectionBound connections) throws RefusedException {
-        return new UserLimits(ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()), rates(claims), connections);
+    private static UserLimits bounds(
+            UserClaims claims, io.penstock.claims.UserLimits limits, ConnectionBound connections)
+            throws RefusedException {
+        return new UserLimits(
+                ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()), rates(claims), connections);
     }
 
     /** Checks the source and the time of day; gives the end of the time window, or null without one. */
@@ -231,27 +234,18 @@ final class UserVerifier {
                 null,
                 TenantKeys.isTenantHeld(account.claims(), claims.issuer()));
         String group = key.map(SigningKey::scope).map(SigningKey.Scope::role).orElse(claims.issuer());
-        ConnectionBound connections = connections(claims, limits.permissions(), group, identity.tenantSigned());
+        ConnectionBound connections = connections(claims, limits.permissions(), group);
         return new AuthResult.Accepted(account.account(), identity, permissions, bounds(claims, limits, connections));
     }
 
-    /**
-     * A user's name outlasts its keys. A tenant may sign many users with one name or none, so their private inbox counts first.
-     */
-    private static ConnectionBound connections(
-            UserClaims claims, io.penstock.claims.Permissions rights, String group, boolean tenantSigned) {
+    private static ConnectionBound connections(UserClaims claims, io.penstock.claims.Permissions rights, String group) {
         int most = PresetMarks.connectionsIn(rights.publish().deny());
         if (most < 0) {
             return ConnectionBound.NONE;
         }
-        List<String> inboxes = rights.subscribe().allow().stream()
-                .filter(entry ->
-                        tenantSigned && entry.startsWith(PresetMarks.PRIVATE_INBOX_PREFIX) && !entry.contains(claims.subject()))
-                .sorted()
-                .toList();
-        String name = claims.registered().name();
-        String user = !inboxes.isEmpty() ? "inbox " + inboxes : name.isEmpty() ? "key " + claims.subject() : "name " + name;
-        return ConnectionBound.of(group + " " + user, most);
+        String user = PresetMarks.userIdentity(
+                claims.registered().name(), claims.subject(), rights.subscribe().allow());
+        return ConnectionBound.of(group + "\n" + user, most);
     }
 
     static RateLimits rates(UserClaims claims) throws RefusedException {

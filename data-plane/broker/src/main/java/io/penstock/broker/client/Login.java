@@ -1,6 +1,5 @@
 package io.penstock.broker.client;
 
-import io.penstock.broker.userbound.ConnectionBound;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.ClosedReason;
@@ -15,6 +14,7 @@ import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.userbound.ConnectionBound;
 import io.penstock.claims.PostQuantum;
 import java.time.Duration;
 import java.time.Instant;

@@ -97,7 +97,8 @@ final class UserPlace implements CountedConnection {
     public void giveWay(int most) {
         connection.close(
                 ClosedReason.MAX_USER_CONNECTIONS_EXCEEDED,
-                ErrorText.cutOff(ErrorText.userConnections(most), connection.request().language()));
+                ErrorText.cutOff(
+                        ErrorText.userConnections(most), connection.request().language()));
     }
 
     @Override

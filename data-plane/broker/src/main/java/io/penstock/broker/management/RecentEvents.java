@@ -63,7 +63,7 @@ final class RecentEvents implements BrokerEvents {
                 Kind.SLOW_CONSUMER;
             case MAX_CONNECTIONS_EXCEEDED,
                     MAX_ACCOUNT_CONNECTIONS_EXCEEDED,
- MAX_USER_CONNECTIONS_EXCEEDED,
+                    MAX_USER_CONNECTIONS_EXCEEDED,
                     MAX_PAYLOAD_EXCEEDED,
                     MAX_CONTROL_LINE_EXCEEDED,
                     MAX_SUBSCRIPTIONS_EXCEEDED,

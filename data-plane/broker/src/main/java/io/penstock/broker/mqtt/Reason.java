@@ -58,7 +58,7 @@ enum Reason {
                     PROXY_REQUIRED -> NOT_AUTHORIZED;
             case MAX_CONNECTIONS_EXCEEDED,
                     MAX_ACCOUNT_CONNECTIONS_EXCEEDED,
- MAX_USER_CONNECTIONS_EXCEEDED,
+                    MAX_USER_CONNECTIONS_EXCEEDED,
                     MAX_SUBSCRIPTIONS_EXCEEDED,
                     SLOW_CONSUMER_PENDING_BYTES,
                     SLOW_CONSUMER_WRITE_DEADLINE,

@@ -38,7 +38,9 @@ final class ClusterConnections implements ClusterView.Listener {
                 system,
                 "$SYS.ACCOUNT.*.SERVER.CONNS",
                 (node, account, event) -> account.setRemoteConnections(
-                        node, event.path("conns").asInt(), event.path("leafnodes").asInt()));
+                        node,
+                        event.path("conns").asInt(),
+                        event.path("leafnodes").asInt()));
         subscribe(system, ClusterUsers.SUBJECT, users::read);
         broker.addEvents(users);
         broker.cluster().addListener(this);

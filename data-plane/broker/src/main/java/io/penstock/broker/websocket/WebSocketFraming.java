@@ -256,7 +256,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
                     SUBSCRIPTION_MEMORY_EXCEEDED,
                     INPUT_MEMORY_EXCEEDED,
                     MAX_ACCOUNT_CONNECTIONS_EXCEEDED,
- MAX_USER_CONNECTIONS_EXCEEDED,
+                    MAX_USER_CONNECTIONS_EXCEEDED,
                     MAX_CONNECTIONS_EXCEEDED,
                     MAX_SUBSCRIPTIONS_EXCEEDED,
                     MAX_CONTROL_LINE_EXCEEDED,

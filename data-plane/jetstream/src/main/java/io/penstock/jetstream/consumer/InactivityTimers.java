@@ -15,6 +15,7 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.SequencedSet;
 import java.util.Set;
 
@@ -116,24 +117,43 @@ final class InactivityTimers {
         return exact || !config.durableName().isEmpty() ? 0 : FIRST_CHECK_DELAY_NANOS;
     }
 
-    /** Deletes some unused ordered readers before their time; returns whether any is being deleted. */
-    boolean evict() {
+    /**
+     * Deletes some unused ordered readers before their time; returns whether any is being deleted.
+     *
+     * @param among the names to choose from, or null for all
+     */
+    boolean evict(Set<String> among) {
         // Under another retention, messages would go with their consumer.
         if (context.machine().config().retention() != RetentionPolicy.LIMITS
                 || context.moving().getAsBoolean()) {
             return false;
         }
+        if (among != null) {
+            List<Countdown> abandoned = among.stream()
+                    .filter(readers::contains)
+                    .map(countdowns::get)
+                    .filter(this::isAbandoned)
+                    .limit(LedConsumers.MOST_EVICTED - evicted.size())
+                    .toList();
+            abandoned.forEach(this::giveWay);
+            return among.stream().anyMatch(evicted::contains);
+        }
         int checks = Math.min(readers.size(), CHECKED_PER_EVICTION);
         for (int i = 0; i < checks && evicted.size() < LedConsumers.MOST_EVICTED; i++) {
             Countdown countdown = countdowns.get(readers.removeFirst());
             if (isAbandoned(countdown)) {
-                evicted.add(countdown.name);
-                delete(countdown);
+                giveWay(countdown);
             } else {
                 readers.add(countdown.name);
             }
         }
         return !evicted.isEmpty();
+    }
+
+    private void giveWay(Countdown countdown) {
+        readers.remove(countdown.name);
+        evicted.add(countdown.name);
+        delete(countdown);
     }
 
     /** Frees the place of the copy that has been absent longest. */

@@ -31,6 +31,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -196,9 +197,9 @@ public final class LedConsumers implements StreamEvents {
         });
     }
 
-    /** Makes room by deleting abandoned ordered consumers; returns whether any is being deleted. */
-    public boolean evict() {
-        return inactivity.evict();
+    /** Deletes abandoned ordered consumers among these, or among all if null; returns whether any is being deleted. */
+    public boolean evict(Set<String> among) {
+        return inactivity.evict(among);
     }
 
     public void evictAbsentCopy() {

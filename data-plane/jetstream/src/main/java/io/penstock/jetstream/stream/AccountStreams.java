@@ -173,7 +173,7 @@ public final class AccountStreams {
         int evicted = 0;
         for (StreamLeader stream : led.values()) {
             if (key.weigh(stream.machine().config(), 1) > 0
-                    && stream.ledConsumers().evict()) {
+                    && stream.ledConsumers().evict(null)) {
                 evicted += stream.ledConsumers().evicted();
                 if (evicted >= LedConsumers.MOST_EVICTED) {
                     return;

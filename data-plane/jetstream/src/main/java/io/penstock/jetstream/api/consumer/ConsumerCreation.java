@@ -74,6 +74,7 @@ public final class ConsumerCreation {
 
     private final JetStreamOptions options;
     private final ComingHaAssets coming = new ComingHaAssets();
+    private final UserConsumers ofUsers = new UserConsumers();
 
     /** By account, the loop checks that wait for other streams. */
     private final Map<String, Integer> loopChecks = new HashMap<>();
@@ -220,8 +221,8 @@ public final class ConsumerCreation {
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
         }
-        ConsumerConfig config =
-                EndUsers.admit(call, parent, id, stored, BucketReaders.admit(call, stream.name(), id, wanted));
+        ConsumerConfig config = UserConsumers.mark(
+                call, EndUsers.admit(call, parent, id, stored, BucketReaders.admit(call, stream.name(), id, wanted)));
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
         boolean unchanged = isUnchanged(existing, config);
         if (!unchanged) {
@@ -279,7 +280,9 @@ public final class ConsumerCreation {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         int limit = new ConsumerTiers(options, account, parent).mostWith(stream.machine(), config);
-        if (evictsFirst(stream, id, config, limit) && stream.ledConsumers().evict()) {
+        if (ofUsers.evict(call, stream, id, config)
+                || (evictsFirst(stream, id, config, limit)
+                        && stream.ledConsumers().evict(null))) {
             Runnable again = () -> resume(call, stream, () -> admit(call, stream, id, config, action, limit));
             stream.group()
                     .afterPending(account.name(), () -> stream.group().loop().execute(again));
@@ -321,6 +324,7 @@ public final class ConsumerCreation {
         }
         boolean exists;
         try {
+            ofUsers.check(call, stream, id, config);
             exists = precheck(stream, id, config, action, limit);
         } catch (JsException e) {
             throw new JsException(refusal(config, e.error()));
@@ -412,16 +416,19 @@ public final class ConsumerCreation {
         ApiError noMemory = bytes > 0 ? stream.account().stateRefusal(stream.machine(), bytes) : null;
         Runnable arrived;
         Runnable indexed = () -> {};
+        Runnable placed = () -> {};
         try {
             if (noMemory != null) {
                 throw new JsException(noMemory);
             }
+            placed = ofUsers.admit(call, stream, id, config);
             indexed = FilterAdmission.admit(stream, id, config);
             arrived = coming.admit(stream, id, config);
         } catch (JsException e) {
+            placed.run();
             indexed.run();
             reservation.release();
-            Responder.error(call, CREATED, e.error());
+            Responder.error(call, CREATED, refusal(config, e.error()));
             return;
         }
         String action = exists ? "update" : "create";
@@ -454,6 +461,7 @@ public final class ConsumerCreation {
             stream.group().propose(RecordType.CONSUMER_PUT, stream.id(), body, waiter);
         }
         stream.group().afterPending(stream.account().name(), indexed);
+        stream.group().afterPending(stream.account().name(), placed);
         stream.group().afterPending(stream.account().name(), () -> {
             arrived.run();
             release.run();

@@ -21,6 +21,9 @@ public final class ConsumerRules {
     /** Names the bucket's reader who created a consumer. Clients ignore keys with this prefix when they compare. */
     public static final String READER_KEY = "_nats.watcher.owner";
 
+    /** Names the bounded user among whose consumers this one counts. */
+    public static final String USER_KEY = "_nats.user";
+
     static final String REQUIRED_LEVEL = "_nats.req.level";
 
     /** Marks the consumer through which a failover mirror reads its origin. */

@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
@@ -58,6 +59,9 @@ public final class ConsumerTable {
     private final SortedPages<Integer, ConsumerState> byId = new SortedPages<>(ConsumerState::id);
     private final FilterIndex<ConsumerState> byFilter = new FilterIndex<>();
     private final Map<Kind, Integer> kinds = new HashMap<>(2);
+
+    /** Names by {@link ConsumerRules#USER_KEY}. */
+    private final Map<String, Set<String>> byUser = new HashMap<>(0);
 
     /** Whether each consumer's part of the digest is kept as its tag in {@link #byName}. */
     private final boolean keepsDigest;
@@ -128,6 +132,11 @@ public final class ConsumerTable {
             page.add(it.next());
         }
         return page;
+    }
+
+    /** The names of a bounded user's consumers; valid until the table changes. */
+    public Set<String> ofUser(String user) {
+        return Collections.unmodifiableSet(byUser.getOrDefault(user, Set.of()));
     }
 
     /** For searching only. */
@@ -207,6 +216,10 @@ public final class ConsumerTable {
         index(consumer);
         byFilter.put(consumer.filter(), consumer.id(), consumer);
         kinds.merge(Kind.of(consumer), 1, Integer::sum);
+        String user = consumer.config().metadata().get(ConsumerRules.USER_KEY);
+        if (user != null) {
+            byUser.computeIfAbsent(user, _ -> new LinkedHashSet<>(2)).add(consumer.name());
+        }
         flowControlled += isFlowControlled(consumer) ? 1 : 0;
         memoryBytes += consumer.memoryBytes();
         givenUp += consumer.givenUpCount();
@@ -230,6 +243,9 @@ public final class ConsumerTable {
             byId.removeKey(consumer.id());
             byFilter.remove(consumer.filter(), consumer.id());
             kinds.computeIfPresent(Kind.of(consumer), (_, count) -> count == 1 ? null : count - 1);
+            byUser.computeIfPresent(
+                    consumer.config().metadata().get(ConsumerRules.USER_KEY),
+                    (_, names) -> names.remove(name) && names.isEmpty() ? null : names);
             memoryBytes -= consumer.memoryBytes();
             givenUp -= consumer.givenUpCount();
             stale.remove(name);
