@@ -381,9 +381,10 @@ public final class InterestGraph {
         if (!sub.isRemote()) {
             return isOwnStream(sub) || sub.hasScope(SubscriptionTarget.Scope.NODE);
         }
-        return Arrays.stream(tree.match(StreamInterest.subjectFor(subject)).queues())
-                .flatMap(Arrays::stream)
-                .anyMatch(announcement -> StreamInterest.names(announcement, sub));
+        return StreamInterest.isUnannounced(sub, subject)
+                || Arrays.stream(tree.match(StreamInterest.subjectFor(subject)).queues())
+                        .flatMap(Arrays::stream)
+                        .anyMatch(announcement -> StreamInterest.names(announcement, sub));
     }
 
     private static boolean isOwnStream(SubscriptionEntry sub) {
