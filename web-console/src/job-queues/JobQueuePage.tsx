@@ -166,6 +166,12 @@ function Creator({ account }: { account: string }) {
             </div>
           </div>
           <div className="action-bar">
+            {failure ? (
+              <div className="outcome">
+                <ErrorLine error={failure} />
+                <p className="small ink2">Create it again under the same name to finish whatever is missing.</p>
+              </div>
+            ) : null}
             <Button type="submit" look="primary" blocked={denied ?? (busy ? 'The queue is being created.' : toFix)}>
               {busy ? 'Creating job queue' : 'Create job queue'}
             </Button>
@@ -174,12 +180,6 @@ function Creator({ account }: { account: string }) {
             </ButtonLink>
             {toFix ? <StateMark state="fault">{toFix}</StateMark> : null}
           </div>
-          {failure ? (
-            <div className="stack">
-              <ErrorLine error={failure} />
-              <p className="small ink2">Create it again under the same name to finish whatever is missing.</p>
-            </div>
-          ) : null}
         </form>
         <aside>
           <div className="label">What this will do</div>
