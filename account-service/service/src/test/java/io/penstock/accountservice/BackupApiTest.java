@@ -41,7 +41,7 @@ class BackupApiTest extends AccountTestBase {
     @Test
     void aFailedBackupLeavesTheFiguresOfTheLastGoodOne() {
         ok(result(false, 700, 9));
-        ok(result(true, 5, 1));
+        ok(result(true, 0, 1));
 
         assertThat(Stream.of(result(false, -1, 0), result(false, 0, -1)).map(Answer::status))
                 .containsOnly(422);
@@ -58,6 +58,17 @@ class BackupApiTest extends AccountTestBase {
                                 "penstock_backup_last_success_duration_seconds 9.0");
             }
         });
+    }
+
+    @Test
+    void aPartialBackupIsAFailedAttemptThatRenewsTheLastSuccess() {
+        ok(result(true, 650, 8));
+
+        assertThat(
+                        Transaction.call(
+                                () -> sql.exists(
+                                        "select from account_service.backup_state where failed and succeeded_at = attempted_at and bytes = 650")))
+                .isTrue();
     }
 
     @Test

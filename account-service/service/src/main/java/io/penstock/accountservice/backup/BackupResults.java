@@ -19,6 +19,7 @@ public class BackupResults implements GaugeSource {
     private final AuditLog audit;
     private final Clock clock;
 
+    /** A failed backup that has bytes is partial: it is whole for all accounts but a few. */
     public record Result(Boolean failed, long bytes, long seconds) {}
 
     private record State(double attemptedAt, int failed, double succeededAt, long bytes, long seconds, int restoring) {}
@@ -38,7 +39,7 @@ public class BackupResults implements GaugeSource {
                     "update account_service.backup_state set attempted_at = ?1, failed = ?2",
                     clock.instant(),
                     result.failed());
-            if (!result.failed()) {
+            if (!result.failed() || result.bytes() > 0) {
                 sql.update(
                         "update account_service.backup_state set succeeded_at = attempted_at, bytes = ?1, seconds = ?2",
                         result.bytes(),

@@ -61,9 +61,9 @@ final class BackupRun {
 
     /** A partial backup is a failed attempt. It still renews the last success, so that no tenant can make all backups too old. */
     void conclude(Manifest manifest, Duration took) {
-        report(new Installation.Result(/* failed= */ false, manifest.bytes(), took.toSeconds()));
-        if (!manifest.failedAccounts().isEmpty()) {
-            report(new Installation.Result(/* failed= */ true, 0, 0));
+        boolean partial = !manifest.failedAccounts().isEmpty();
+        report(new Installation.Result(/* failed= */ partial, manifest.bytes(), took.toSeconds()));
+        if (partial) {
             throw new AdminException(
                     "the backup failed for %d of the accounts, and is whole for the others. The first is %s"
                             .formatted(

@@ -211,7 +211,7 @@ class BackupCommandTest {
 
             assertThat(accounts.calls())
                     .extracting(call -> call.body().contains("\"failed\":true"))
-                    .containsExactly(false, true);
+                    .containsExactly(true);
         }
         catalog.prune("OPERATOR", 1, _ -> {}, _ -> {});
         assertThat(run("backup.key=" + KEY, "list").output()).contains(partial + "  partial", id + "  complete");

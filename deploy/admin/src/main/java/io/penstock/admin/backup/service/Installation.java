@@ -43,7 +43,7 @@ public final class Installation {
         }
     }
 
-    /** How a backup ended. */
+    /** How a backup ended. A failed one that has bytes is partial. */
     public record Result(boolean failed, long bytes, long seconds) {}
 
     public Installation(Settings settings) {
