@@ -52,6 +52,15 @@ class MigrationTest {
                 ('anew', 'c@b.test', 'developer', 'pending', 1, null)) given (id, email, role, state, days, person)
             """;
 
+    /** Only the first retries each message by itself. */
+    private static final String WEBHOOKS = """
+            insert into connector (id, org_id, account_id, name, stream, region, definition, secrets, paused, account_stopped)
+              select id, 'org_1', 'acct_1', id, 'A', '', json_build_object('on_error', on_error,
+                'webhook', json_build_object('concurrency', concurrency))::text, '{}', false, false
+              from (values ('jobs', 'dead_letter', 2), ('ordered', 'dead_letter', 1), ('stalling', 'stall', 2))
+                given (id, on_error, concurrency)
+            """;
+
     @Test
     void tenantOfTheFirstVersionKeepsEverythingAndIsSentToTheBrokerAgain() throws Exception {
         try (EmbeddedPostgres database = EmbeddedPostgres.builder()
@@ -78,6 +87,7 @@ class MigrationTest {
             statement.execute("update signing_key_group set template = '{\"presets\":[{\"kind\":\"inbox\"}]}'");
             statement.execute("update broker_user set tags = 'id:K7Qz'");
             statement.execute(INVITATIONS);
+            statement.execute(WEBHOOKS);
             statement.execute("insert into app_user (id, sub, email, name, created_at, last_login_at, deleted_at)"
                     + " values ('usrp_3', 'gone', 'usrp_3@deleted.invalid', 'Deleted person', now(), now(), now())");
             flyway(url).load().migrate();
@@ -88,7 +98,8 @@ class MigrationTest {
             assertThat(one(statement, "select email from invitation where id = 'of_deleted'"))
                     .endsWith("@deleted.invalid");
             assertThat(one(statement, "select string_agg(kind || ' ' || ref, ',' order by kind) from due_task"))
-                    .isEqualTo("account.sign acct_1,issuance.check_id iss_1,streams.protect acct_1");
+                    .isEqualTo(
+                            "account.sign acct_1,connector.cleanup jobs/A,issuance.check_id iss_1,streams.protect acct_1");
             Entitlement entitlement = new ObjectMapper()
                     .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .readValue(one(statement, "select document from entitlement"), Entitlement.class);
