@@ -210,6 +210,6 @@ record Diagnosis(
         if (entry.queued() && acks.order() != null && acks.order().isBlocked(entry.streamSequence())) {
             return "awaiting_key";
         }
-        return entry.queued() || acks.isDelayed(entry) ? "awaiting_redelivery" : "in_flight";
+        return acks.isReturned(entry) ? "awaiting_redelivery" : "in_flight";
     }
 }

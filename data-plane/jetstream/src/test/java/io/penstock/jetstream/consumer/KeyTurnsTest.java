@@ -213,10 +213,16 @@ class KeyTurnsTest {
         assertThat(payloads(inbox.messages)).containsExactly("z1");
     }
 
-    @Test
-    void retriesAmongManyWaitingMessagesAreFoundInFewPasses() {
-        declare(0, "");
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void retriesAmongManyWaitingMessagesAreFoundInFewPasses(boolean keyed) {
         publishMany("a", 40_000);
+        if (keyed) {
+            declare(0, "");
+        } else {
+            worker.put("\"max_ack_pending\":-1");
+            worker.answerAll("-NAK 1h");
+        }
         publishKeys(50);
         List<Message> jobs = worker.fetch(99);
         for (int i = 0; i < jobs.size(); i++) {
@@ -227,7 +233,7 @@ class KeyTurnsTest {
         node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", "in", "99");
         node.loop.advance(SECOND + SECOND / 4);
 
-        assertThat(times).hasSize(51);
+        assertThat(times).hasSize(keyed ? 51 : 50);
         assertThat(times.stream().distinct().count()).isLessThan(20);
     }
 
@@ -275,6 +281,61 @@ class KeyTurnsTest {
         node.crash();
         publish("a3", "c2");
         assertThat(worker.fetch(9)).isEmpty();
+    }
+
+    @Test
+    void aNewLeaderShowsANakAndKeepsItsDelayWhenAckWaitChanges() {
+        declare(1, "");
+        publish("a1");
+        worker.answerAll("-NAK 10s");
+        node.crash();
+        assertThat(worker.fetch(9)).isEmpty();
+        assertThat(worker.status().at("/pending/0/state").asText()).isEqualTo("awaiting_redelivery");
+
+        declare(1, "'ack_wait':" + 5 * SECOND + ",");
+        assertThat(worker.fetch(9)).isEmpty();
+        node.loop.advance(10 * SECOND);
+        assertThat(payloads(worker.fetch(9))).containsExactly("a1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3})
+    void aRedriveDoesNotWaitForTheBacklogOfItsKey(int limit) {
+        node.createStream("DEAD", "\"subjects\":[\"dead\"]");
+        worker.put(Stored.json("'metadata':{'penstock.key_token':'2','penstock.dead_letter_subject':'dead'"
+                + (limit == 0 ? "}" : ",'penstock.key_limit':'3'}")));
+        publishMany("a", 100);
+        worker.answer("+TERM", worker.next());
+        worker.answer("+TERM", worker.next());
+        worker.api("REDRIVE", "{\"all\":true}");
+        node.loop.advance(SECOND);
+        assertThat(workAlone(3)).containsExactly("a1", "a2", "a3");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'penstock.key_token':'2'", "'penstock.rate':'20/s'"})
+    void aWorkerWithALongJobGetsNoMoreWhileAnotherIsIdle(String metadata) {
+        worker.put(Stored.json("'metadata':{" + metadata + "}"));
+        Inbox busy = node.inbox();
+        Inbox free = node.inbox();
+        String pull = "$JS.API.CONSUMER.MSG.NEXT.S.c";
+        node.send(pull, busy.subject, "{\"batch\":500,\"expires\":" + SECOND / 4 + "}");
+        node.send(pull, free.subject, "500");
+        publish("b1");
+        publishMany("a", 20);
+        int answered = 0;
+        for (int step = 0; step < 100; step++) {
+            node.loop.advance(SECOND / 50);
+            if (step == 15) {
+                // Clients renew a request that has expired, also during a job.
+                node.send(pull, busy.subject, "500");
+            }
+            while (answered < free.messages.size()) {
+                node.send(free.messages.get(answered++).reply(), null, "+ACK");
+            }
+        }
+        assertThat(payloads(busy.messages)).containsExactly("b1", "");
+        assertThat(answered).isEqualTo(20);
     }
 
     @Test

@@ -25,7 +25,7 @@ public final class AckDeadlines {
     private static final int SCANNED_PER_SLICE = 16_384;
     private static final int OVERDUE_PER_SLICE = 1_024;
 
-    /** A consumer with keys has few deadlines among many messages, so it rests so long after a pass, for each message. */
+    /** Few of many waiting messages or retries are due at once, so a pass is followed by so long a rest for each message. */
     private static final long REST_NANOS = 500;
 
     private static final long LONGEST_REST_NANOS = 200_000_000L;
@@ -131,7 +131,7 @@ public final class AckDeadlines {
             }
             return due.size() < OVERDUE_PER_SLICE;
         });
-        if (cursor == 0 && progress.features().keyToken() > 0) {
+        if (cursor == 0) {
             restsUntil = now + Math.min(progress.live().pending().size() * REST_NANOS, LONGEST_REST_NANOS);
         }
         due.forEachOrderedLong(overdue);

@@ -125,14 +125,22 @@ public final class AckProcessor {
             dropOrder();
         }
         if (order == null && needed) {
-            order = new KeyOrder(
-                    context,
-                    progress,
-                    e -> e.queued()
-                            || isDelayed(e)
-                            || update.isPutOff(e, context.loop().steady()));
+            order = new KeyOrder(context, progress, this::isReturned);
         }
         return order;
+    }
+
+    /** Whether a delivered message was naked or has timed out, also under an earlier leader. */
+    public boolean isReturned(PendingSet.Entry entry) {
+        return entry.queued()
+                || isDelayed(entry)
+                || update.isPutOff(entry, context.loop().steady());
+    }
+
+    /** Whether a worker has yet to answer this message. */
+    public boolean isWithWorker(long sequence) {
+        PendingSet.Entry entry = pending().get(sequence);
+        return entry != null && entry.awaitsAck() && !entry.queued() && !isDelayed(entry);
     }
 
     // --- acknowledgements -----------------------------------------------------------------------------------------
@@ -324,9 +332,9 @@ public final class AckProcessor {
         return deferrals.heldSince(entry.streamSequence(), deliveredAt(entry));
     }
 
-    /** Whether a message waits for the delay of a nak that this leader got. */
+    /** Whether a message waits for the delay of a nak that this leader got or the log marks. */
     public boolean isDelayed(PendingSet.Entry entry) {
-        return !deferrals.state(entry.streamSequence()).isInFlight();
+        return entry.naked() || !deferrals.state(entry.streamSequence()).isInFlight();
     }
 
     private void term(PendingSet.Entry entry, String reason) {

@@ -47,11 +47,11 @@ final class DeadlineUpdate {
     }
 
     /**
-     * Whether a message waits for the delay of an earlier leader's nak. Backups and release 0.6.0 lack the mark for that, so
-     * a message also counts if it is due later than any delivery in flight can be.
+     * Whether a message is due later than any delivery in flight can be, so that it waits for the delay of a nak. Consumers
+     * without keys, backups and release 0.6.0 lack the log's mark for that.
      */
     boolean isPutOff(PendingSet.Entry entry, long now) {
-        return entry.awaitsAck() && (entry.naked() || entry.deadline() - now - CLOCK_SLACK_NANOS > waitOf(entry));
+        return entry.awaitsAck() && entry.deadline() - now - CLOCK_SLACK_NANOS > waitOf(entry);
     }
 
     /** The time that a message has left, if this pass changes the hold. */

@@ -326,7 +326,7 @@ public final class KeyOrder {
             return false;
         }
         if (lane.waiting.contains(sequence)) {
-            return lane.waiting.first() != sequence || !lane.mayStart(rules);
+            return lane.nextWaiting() != sequence || !lane.mayStart(rules);
         }
         return lane.running >= rules.mostRunning() || (rules.isStrict() && lane.returned.first() != sequence);
     }

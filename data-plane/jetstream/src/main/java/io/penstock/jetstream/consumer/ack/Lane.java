@@ -1,5 +1,7 @@
 package io.penstock.jetstream.consumer.ack;
 
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
+
 /** The pending messages of one key. Owned by the loop. */
 final class Lane {
     /** The lane with its entries in the maps and queues of a {@link KeyOrder}. */
@@ -29,6 +31,12 @@ final class Lane {
     Lane(long id, String key) {
         this.id = id;
         this.key = key;
+    }
+
+    /** The waiting message that goes next. Redriven ones come first, or a key's backlog would hold up the whole redrive. */
+    long nextWaiting() {
+        long redriven = waiting.ceiling(RedrivenMessage.FIRST_KEY);
+        return redriven == 0 ? waiting.first() : redriven;
     }
 
     /** The returned message that may go now, or 0. */

@@ -32,6 +32,11 @@ final class Sequences {
         return rows == null ? 0 : rows.get(rows.first(), 0);
     }
 
+    /** The lowest sequence from {@code from} on, or 0. */
+    long ceiling(long from) {
+        return rows == null || rows.get(rows.last(), 0) < from ? 0 : rows.get(rows.ceiling(from), 0);
+    }
+
     int size() {
         return rows == null ? 0 : rows.size();
     }

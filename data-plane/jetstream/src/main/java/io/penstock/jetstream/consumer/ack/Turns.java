@@ -41,6 +41,6 @@ final class Turns {
         if (retry != null && (start == null || retry.ticket < start.ticket)) {
             return retry.nextRetry(rules);
         }
-        return start == null ? 0 : start.waiting.first();
+        return start == null ? 0 : start.nextWaiting();
     }
 }

@@ -80,7 +80,7 @@ public final class Delivery {
             pace.begin(context.store().state().lastSequence());
         }
         if (config().deliverSubject().isEmpty()) {
-            pulls = new PullQueue(context, progress, outlet, this::available, wake);
+            pulls = new PullQueue(context, progress, outlet, this::available, acks::isWithWorker, wake);
         } else {
             startPush();
         }
@@ -170,6 +170,9 @@ public final class Delivery {
     /** Hands out what it can, as far as the allowance goes. */
     public void pump(Allowance allowance) {
         moved.check(allowance);
+        if (pulls != null) {
+            pulls.beginTurn();
+        }
         boolean more = lookBack != null;
         while (more && room.mayWait(LookBack.BATCH)) {
             more = lookBack.take(allowance);
@@ -385,7 +388,7 @@ public final class Delivery {
             }
             if (outcome == Outcome.RECEIVED) {
                 delivered(message, again, now);
-                pulls.sent(waiter, named.size(), now);
+                pulls.sent(waiter, again == null ? message.sequence() : again.streamSequence(), named.size(), now);
                 egress.sent(size, now);
                 return true;
             }

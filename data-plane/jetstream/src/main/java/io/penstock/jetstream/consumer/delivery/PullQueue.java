@@ -16,6 +16,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.PriorityPolicy;
 import io.penstock.protocol.jetstream.PullRequest;
 import java.util.List;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,6 +38,10 @@ final class PullQueue {
     private final Pin pin;
     private final Outlet outlet;
     private final LinkPace links;
+    private final LongPredicate isWithWorker;
+
+    /** Null until a consumer with keys or a rate gets a request for several messages. */
+    private Prefetchers prefetchers;
 
     /** Whether a request has had to wait for its link since the last look at them. */
     private boolean heldBack;
@@ -54,10 +59,17 @@ final class PullQueue {
     private int longestReply;
 
     /** @param available how many messages could be handed out now */
-    PullQueue(ConsumerContext context, ProgressWriter progress, Outlet outlet, LongSupplier available, Runnable wake) {
+    PullQueue(
+            ConsumerContext context,
+            ProgressWriter progress,
+            Outlet outlet,
+            LongSupplier available,
+            LongPredicate isWithWorker,
+            Runnable wake) {
         this.context = context;
         this.progress = progress;
         this.available = available;
+        this.isWithWorker = isWithWorker;
         this.wake = wake;
         this.account = context.account();
         this.loop = context.loop();
@@ -111,6 +123,7 @@ final class PullQueue {
                 context.group().supports(ClusterFeature.SAFE_DEFAULTS) ? puller : new Puller(puller.recipient(), null);
         long linkKey = sender.link() == null ? 0 : links.key(sender.link().id(), names);
         PullWaiter waiter = new PullWaiter(names, reply, sender, linkKey, request, priority(request), expires, now);
+        noteWorker(waiter);
         waiting.add(waiter);
         anyImpatient |= waiter.noWait();
         longestReply = Math.max(
@@ -118,6 +131,16 @@ final class PullQueue {
                 reply.length() + request.group().length() + request.id().length());
         schedule(waiter.nextTime());
         wake.run();
+    }
+
+    private void noteWorker(PullWaiter waiter) {
+        if (waiter.left() > 1
+                && (progress.features().keyToken() > 0 || progress.features().rateGapNanos() > 0)) {
+            if (prefetchers == null) {
+                prefetchers = new Prefetchers(isWithWorker);
+            }
+            waiter.worker(prefetchers.of(waiter.reply()));
+        }
     }
 
     /** Drops one user's requests with this reply subject, because its node is about to send their rest. */
@@ -215,6 +238,13 @@ final class PullQueue {
 
     // --- serving --------------------------------------------------------------------------------------------------
 
+    /** Acks may have arrived since the last message went out. */
+    void beginTurn() {
+        if (prefetchers != null) {
+            prefetchers.beginTurn();
+        }
+    }
+
     boolean isEmpty() {
         return waiting.isEmpty();
     }
@@ -252,6 +282,9 @@ final class PullQueue {
     PullWaiter next(long size, long pending, long now) {
         PriorityPolicy policy = progress.live().config().priorityPolicy();
         newlyPinned = false;
+        if (prefetchers != null && policy == null) {
+            prefetchers.preferIdle(waiting);
+        }
         int passed = 0;
         while (passed < waiting.size()) {
             PullWaiter first = waiting.first();
@@ -299,7 +332,10 @@ final class PullQueue {
     }
 
     /** The message went to the request that {@link #next} answered. */
-    void sent(PullWaiter waiter, long size, long now) {
+    void sent(PullWaiter waiter, long sequence, long size, long now) {
+        if (waiter.worker() != null) {
+            waiter.worker().last = sequence;
+        }
         waiting.removeFirst();
         waiter.sent(size, now);
         links.sent(waiter, size);
@@ -392,7 +428,9 @@ final class PullQueue {
     }
 
     long memoryBytes() {
-        return (long) waiting.size() * (WAITER_BYTES + longestReply) + cancelled.memoryBytes();
+        return (long) waiting.size() * (WAITER_BYTES + longestReply)
+                + cancelled.memoryBytes()
+                + (prefetchers == null ? 0 : prefetchers.memoryBytes());
     }
 
     /** When somebody last asked, by the steady clock; {@link Long#MIN_VALUE} when nobody has. */

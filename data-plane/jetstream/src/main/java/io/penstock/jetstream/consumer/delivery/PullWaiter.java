@@ -27,6 +27,7 @@ final class PullWaiter implements LinkPace.Receiver {
     private int delivered;
     private long nextHeartbeat;
     private boolean probed;
+    private Prefetchers.Worker worker;
 
     /**
      * A request.
@@ -104,6 +105,15 @@ final class PullWaiter implements LinkPace.Receiver {
 
     String reply() {
         return reply;
+    }
+
+    /** Null unless the consumer tells idle workers from busy ones, and the request is for several messages. */
+    Prefetchers.Worker worker() {
+        return worker;
+    }
+
+    void worker(Prefetchers.Worker sender) {
+        worker = sender;
     }
 
     /** Empty when the request names none. */
