@@ -95,6 +95,12 @@ class DeadLetterSimulationTest {
         /** That when the filter last gained the key. Its given-up jobs come again then, as for a new consumer. */
         private final Map<String, Long> highestAtWidening = new HashMap<>();
 
+        /**
+         * The jobs that came again that way. One may have a dead letter already, if the consumer lost its dead-letter subject
+         * while that was on its way.
+         */
+        private final Set<String> cameAgain = new HashSet<>();
+
         private record InFlight(String value, long pulledAt) {}
 
         Run(int seed, boolean changing) {
@@ -235,6 +241,11 @@ class DeadLetterSimulationTest {
                         assertThat(message.subject()).as("a first delivery").isIn("S.0", "S.1");
                     }
                     if (message.header("Penstock-Redriven") == null) {
+                        if (storedAt.containsKey(message.payload())
+                                && message.reply().startsWith("$JS.ACK.S.c.1.")
+                                && highestAtWidening.containsKey(message.subject())) {
+                            cameAgain.add(message.payload());
+                        }
                         storedAt.put(
                                 message.payload(), Long.valueOf(message.reply().split("\\.")[7]));
                         highestEver.merge(
@@ -330,7 +341,9 @@ class DeadLetterSimulationTest {
                     .flatMap(name -> TestingWorker.stored(nodes.stream(name).machine()).stream())
                     .map(Message::payload)
                     .toList();
-            assertThat(copies).as("dead letters").doesNotHaveDuplicates();
+            assertThat(copies.stream().filter(value -> !cameAgain.remove(value)).toList())
+                    .as("dead letters")
+                    .doesNotHaveDuplicates();
             List<String> kept = TestingWorker.payloads(
                     TestingWorker.stored(nodes.stream("S").machine()));
             assertThat(published)
