@@ -120,7 +120,7 @@ final class InactivityTimers {
     /**
      * Deletes some unused ordered readers before their time; returns whether any is being deleted.
      *
-     * @param among the names to choose from, or null for all
+     * @param among the consumers of the user who needs a place, or null for all
      */
     boolean evict(Set<String> among) {
         // Under another retention, messages would go with their consumer.
@@ -130,9 +130,9 @@ final class InactivityTimers {
         }
         if (among != null) {
             List<Countdown> abandoned = among.stream()
-                    .filter(readers::contains)
+                    .filter(name -> !evicted.contains(name))
                     .map(countdowns::get)
-                    .filter(this::isAbandoned)
+                    .filter(countdown -> countdown != null && isLeftBehind(countdown))
                     .limit(LedConsumers.MOST_EVICTED - evicted.size())
                     .toList();
             abandoned.forEach(this::giveWay);
@@ -168,6 +168,17 @@ final class InactivityTimers {
         if (countdown != null) {
             delete(countdown);
         }
+    }
+
+    /** Some libraries leave a push consumer behind for each object that they read. It gives way to its own user at once. */
+    private boolean isLeftBehind(Countdown countdown) {
+        ConsumerConfig config = context.machine().consumer(countdown.name).config();
+        ConsumerLeader leader = active.get(countdown.name);
+        boolean read = leader != null
+                && !config.deliverSubject().isEmpty()
+                && leader.live().deliveredConsumer() > 0
+                && !leader.pushBound();
+        return ConsumerRules.isOrderedReader(config) && (read || isAbandoned(countdown));
     }
 
     private boolean isAbandoned(Countdown countdown) {

@@ -4,10 +4,12 @@ import static io.penstock.server.TestingIdentities.pair;
 import static io.penstock.server.TestingSites.PATIENCE;
 import static io.penstock.server.TestingSites.bytes;
 import static io.penstock.testkit.mqtt.MqttWireClient.V5;
+import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.Connection;
+import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -187,11 +189,56 @@ class UserBoundsWireTest extends MqttCases {
                 .doesNotContain("page0");
     }
 
+    /** nats.js and nats.py read an object with a push consumer, and leave it behind. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 300_000_000_000L})
+    void aPageReadsMoreObjectsAtOnceThanItMayHaveWatchers(long threshold) throws Exception {
+        String name = "gallery" + threshold;
+        backend.request("KV_b." + name, bytes("picture"), PATIENCE);
+        Connection page = browser(name);
+        String inbox = "_INBOX_" + name + ".";
+        Dispatcher reader = page.createDispatcher();
+        List<CompletableFuture<String>> reads = IntStream.range(0, 12)
+                .mapToObj(i -> {
+                    CompletableFuture<String> read = new CompletableFuture<>();
+                    reader.unsubscribe(reader.subscribe(inbox + i, message -> read.complete(text(message))), 1);
+                    String push = "\"num_replicas\":1,\"deliver_subject\":\"" + inbox + i + "\"";
+                    return create(page, "KV_b", name, name + "-" + i, threshold, push)
+                            .thenApply(UserBoundsWireTest::text)
+                            .thenCompose(answer -> answer.contains("error") ? completedFuture(answer) : read);
+                })
+                .toList();
+
+        assertThat(reads).allSatisfy(read -> assertThat(read).succeedsWithin(PATIENCE).isEqualTo("picture"));
+    }
+
+    @Test
+    void watchersInUseStayAndAFurtherOneIsRefusedAfterItsWait() throws Exception {
+        backend.request("KV_b.wendy", bytes("value"), PATIENCE);
+        Connection page = browser("wendy");
+        List<String> answers = IntStream.range(0, 5)
+                .mapToObj(i -> {
+                    page.subscribe("_INBOX_wendy." + i);
+                    String push = "\"num_replicas\":1,\"deliver_subject\":\"_INBOX_wendy." + i + "\"";
+                    return text(create(page, "KV_b", "wendy", "watch" + i, push).join());
+                })
+                .toList();
+
+        assertThat(answers.getLast()).contains(FULL);
+        assertThat(text(backend.request("$JS.API.CONSUMER.NAMES.KV_b", bytes(""), PATIENCE)))
+                .contains("watch0", "watch1", "watch2", "watch3");
+    }
+
     private static CompletableFuture<Message> create(
             Connection client, String stream, String user, String name, String more) {
+        return create(client, stream, user, name, 300_000_000_000L, more);
+    }
+
+    private static CompletableFuture<Message> create(
+            Connection client, String stream, String user, String name, long threshold, String more) {
         String body = """
                 {"stream_name":"%1$s","config":{"name":"%2$s","filter_subject":"%1$s.%3$s","ack_policy":"none",
-                "inactive_threshold":300000000000,%4$s}}""".formatted(stream, name, user, more);
+                "inactive_threshold":%4$d,%5$s}}""".formatted(stream, name, user, threshold, more);
         return client.requestWithTimeout("$JS.API.CONSUMER.CREATE." + stream + "." + name, bytes(body), PATIENCE);
     }
 

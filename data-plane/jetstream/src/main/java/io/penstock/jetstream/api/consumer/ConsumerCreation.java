@@ -322,6 +322,10 @@ public final class ConsumerCreation {
             replace(call, stream, id, config, limit);
             return;
         }
+        Runnable again = () -> resume(call, stream, () -> admit(call, stream, id, config, action));
+        if (ofUsers.waits(call, stream, id, config, again)) {
+            return;
+        }
         boolean exists;
         try {
             ofUsers.check(call, stream, id, config);
@@ -340,7 +344,11 @@ public final class ConsumerCreation {
         }
         Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream, config, limit);
         Consumer<AccountQuotas.Reservation> granted = reservation -> {
-            put(call, stream, id, config, body, reservation);
+            if (ofUsers.waits(call, stream, id, config, again)) {
+                reservation.release();
+            } else {
+                put(call, stream, id, config, body, reservation);
+            }
             stream.group().afterPending(account.name(), arrived);
         };
         if (!ConsumerRules.isPooled(config)) {

@@ -11,9 +11,14 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 
 /**
@@ -24,7 +29,22 @@ final class UserConsumers {
     /** A library may create an ordered consumer before the one that it replaces is gone. */
     private static final int PER_CONNECTION = 2;
 
+    /** Less than the 5 s after which most libraries give up a request. */
+    private static final long LONGEST_WAIT_NANOS = 4_000_000_000L;
+
+    private static final long TURN_NANOS = 20_000_000L;
+    private static final int MOST_WAITING_OF_USER = 256;
+    private static final int MOST_WAITING_OF_ACCOUNT = 1_024;
+    private static final int LARGEST_WAITING_BYTES = 4_096;
+
     private record User(StreamLeader stream, String id) {}
+
+    private record Waiting(ApiCall call, Runnable again) {}
+
+    /** The requests that wait for a place, the oldest first. Each queue has one timer. */
+    private final Map<User, Queue<Waiting>> waiting = new HashMap<>();
+
+    private final Map<String, Integer> waitingOfAccount = new HashMap<>();
 
     /** The consumers that are proposed and not applied yet. */
     private final Map<User, Set<String>> coming = new HashMap<>();
@@ -65,11 +85,69 @@ final class UserConsumers {
         if (id == null || most(call) < 0 || stream.machine().consumer(name) != null) {
             return false;
         }
-        Set<String> stored = stream.machine().consumerTable().ofUser(id);
-        long proposed = coming.getOrDefault(new User(stream, id), Set.of()).stream()
-                .filter(other -> !other.equals(name) && !stored.contains(other))
-                .count();
-        return stored.size() + proposed >= most(call);
+        return taken(new User(stream, id), name) >= most(call);
+    }
+
+    private long taken(User user, String except) {
+        Set<String> stored = user.stream().machine().consumerTable().ofUser(user.id());
+        return stored.size()
+                + coming.getOrDefault(user, Set.of()).stream()
+                        .filter(other -> !other.equals(except) && !stored.contains(other))
+                        .count();
+    }
+
+    /**
+     * Lets a watcher of a user at its bound wait for a place, because a page may read many objects at once and each takes a watcher.
+     *
+     * @return whether the request waits, and {@code again} will be run
+     */
+    boolean waits(ApiCall call, StreamLeader stream, String name, ConsumerConfig config, Runnable again) {
+        if (config.deliverSubject().isEmpty()
+                || !ConsumerRules.isOrderedReader(config)
+                || !exceeds(call, stream, name, config)
+                || isOverdue(call)
+                || call.body().length + call.headers().length > LARGEST_WAITING_BYTES
+                || waitingOfAccount.getOrDefault(call.account().name(), 0) >= MOST_WAITING_OF_ACCOUNT) {
+            return false;
+        }
+        User user = new User(stream, config.metadata().get(ConsumerRules.USER_KEY));
+        Queue<Waiting> queue = waiting.computeIfAbsent(
+                user, _ -> new PriorityQueue<>(Comparator.comparingLong(one -> one.call().heard())));
+        if (queue.size() == MOST_WAITING_OF_USER) {
+            return false;
+        }
+        if (queue.isEmpty()) {
+            scheduleTurn(user);
+        }
+        queue.add(new Waiting(call, again));
+        waitingOfAccount.merge(call.account().name(), 1, Integer::sum);
+        return true;
+    }
+
+    private static boolean isOverdue(ApiCall call) {
+        return call.account().host().loop().steady() - call.heard() >= LONGEST_WAIT_NANOS;
+    }
+
+    private void scheduleTurn(User user) {
+        user.stream().group().loop().schedule(TURN_NANOS, () -> turn(user));
+    }
+
+    /** Tries a request for each free place. Without one, the oldest request looks for consumers that can give way. */
+    private void turn(User user) {
+        Queue<Waiting> queue = waiting.get(user);
+        long places = Math.max(1, most(queue.element().call()) - taken(user, ""));
+        List<Waiting> due = new ArrayList<>();
+        while (!queue.isEmpty() && (due.size() < places || isOverdue(queue.element().call()))) {
+            due.add(queue.remove());
+        }
+        if (queue.isEmpty()) {
+            waiting.remove(user);
+        } else {
+            scheduleTurn(user);
+        }
+        waitingOfAccount.computeIfPresent(
+                due.getFirst().call().account().name(), (_, count) -> count == due.size() ? null : count - due.size());
+        due.forEach(one -> one.again().run());
     }
 
     /** Deletes the ordered consumers that a user at its bound has left behind; returns whether any is being deleted. */
