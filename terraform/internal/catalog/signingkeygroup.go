@@ -98,7 +98,7 @@ func scope() kind.Attr {
 			{Name: "kind", Type: kind.String, Mode: kind.Required, OneOf: []string{"publish", "subscribe", "respond", "consume", "read_kv", "write_kv", "read_objects", "write_objects", "inbox"}, Doc: "What it allows; writing includes reading. `inbox` gives each user a private inbox instead of those that clients choose below `_INBOX.`"},
 			{Name: "subjects", Type: kind.List, Mode: kind.Optional, Doc: "For `publish`, `subscribe` and `respond`. Optional for `inbox`, whose default is `_INBOX_{{tag(id)}}.>`"},
 			{Name: "stream", Type: kind.String, Mode: kind.Optional, Check: check.StreamName, Doc: "For `consume`"},
-			{Name: "consumer", Type: kind.String, Mode: kind.Optional, Doc: "For `consume`; without it, users may also create and delete consumers of the stream. In a group with `inbox` or with per-user subjects to subscribe to, they reach only their own consumers, on subjects that they may subscribe to. It may contain `{{tag(KEY)}}`"},
+			{Name: "consumer", Type: kind.String, Mode: kind.Optional, Doc: "For `consume`; without it, users may also create and delete consumers of the stream. Add `inbox` and a `subscribe` preset to keep them to their own consumers, on subjects that they may subscribe to. With `inbox` alone they read the whole stream. It may contain `{{tag(KEY)}}`"},
 			{Name: "bucket", Type: kind.String, Mode: kind.Optional, Doc: "For the KV and object kinds. It may contain `{{tag(KEY)}}`"},
 		}},
 		allowDeny("publish", "Subjects to publish to"),

@@ -10987,7 +10987,7 @@ export interface components {
             subjects?: string[] | null;
             /** @description For `consume`. */
             stream?: string | null;
-            /** @description For `consume`. Without it, users may also create and delete consumers of the stream. In a group with `inbox` or with per-user subjects to subscribe to, they reach only their own consumers, on subjects that they may subscribe to. It may contain `{{tag(KEY)}}` or `{{subject()}}`. */
+            /** @description For `consume`. Without it, users may also create and delete consumers of the stream. Add `inbox` and a `subscribe` preset to keep them to their own consumers, on subjects that they may subscribe to. With `inbox` alone they read the whole stream. It may contain `{{tag(KEY)}}` or `{{subject()}}`. */
             consumer?: string | null;
             /** @description For the KV and object kinds. It may contain `{{tag(KEY)}}` or `{{subject()}}`. */
             bucket?: string | null;

@@ -6,18 +6,18 @@ import { useWrite } from '../api/use-write';
 import { plural } from '../lib/format';
 import { publicKeyProblem } from '../lib/nkey';
 import { followsDefaults } from '../lib/permissions';
-import { presetProblem, templateSubjectProblem, tidyPreset } from './presets';
+import { passesForService, presetProblem, templateSubjectProblem, tidyPreset, wholeStreamProblem } from './presets';
 import { slugProblem } from '../lib/slug';
 import { noteDone } from '../ui/done-notes';
 import { ErrorLine } from '../ui/ErrorPanel';
 import { Field } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
-import { More, PlainField } from '../ui/FormFields';
+import { CheckField, More, PlainField } from '../ui/FormFields';
 import { SubjectList } from '../ui/SubjectChip';
 import { SubjectInput } from '../streams/SubjectInput';
 import { GroupKeyFields, type OwnKey } from './GroupKeyFields';
 import { PresetFields } from './PresetFields';
-import { connectionsText, readConnections } from './user-connections';
+import { connectionsText, OF_END_USERS, readConnections } from './user-connections';
 
 type Template = SigningKeyGroup['template'];
 
@@ -109,6 +109,44 @@ function TemplateFields({
   );
 }
 
+/** The template as the form edits it. A group with a private inbox is for end users, unless the person says otherwise. */
+function useTemplate(account: string, group: SigningKeyGroup | null) {
+  // It also carries the fields that this form does not show, since a template is replaced whole.
+  const [draft, setDraft] = useState<Template>(group?.template ?? { presets: [{ kind: 'publish' }] });
+  const [bound, setBound] = useState(connectionsText(group?.template.connections));
+  const [ofServices, setOfServices] = useState(group !== null && passesForService(group.template));
+  const { template: rights, presets, problem: rightsProblem } = readDraft(draft);
+  const { problem: boundProblem, ...connections } = readConnections(bound, !group);
+  const unclear = passesForService(rights);
+  const ofEndUsers = presets.some(({ kind }) => kind === 'inbox') && !(unclear && ofServices);
+  const leak = unclear && ofEndUsers ? wholeStreamProblem(presets) : null;
+  const fields = (
+    <>
+      <TemplateFields account={account} draft={draft} onChange={setDraft} />
+      {unclear ? (
+        <CheckField
+          text="Its users are my own services"
+          help="A service shares one user among its instances, and may read every message of the streams that it consumes."
+          checked={ofServices}
+          onChange={setOfServices}
+          error={leak}
+        />
+      ) : null}
+      <PlainField
+        label="Connections of each user"
+        optional
+        placeholder={!group && ofEndUsers ? `${OF_END_USERS} for end users` : 'Unlimited'}
+        help="At a time, over all of a user’s credentials. A dead connection gives way to a new one."
+        value={bound}
+        onChange={setBound}
+        error={boundProblem}
+      />
+    </>
+  );
+  const template = { ...rights, ...(unclear && ofEndUsers ? { connections: OF_END_USERS } : {}), ...connections };
+  return { template, fields, problem: rightsProblem ?? leak ?? boundProblem };
+}
+
 function leadOf(group: SigningKeyGroup | null): string {
   if (group?.unscoped) return 'This key is unscoped: each JWT sets its own permissions.';
   if (!group || (group.key_holder !== 'tenant' && !group.user_count))
@@ -128,13 +166,7 @@ export function GroupDialog({ account, group, onClose }: Props): React.ReactElem
   const [name, setName] = useState(group?.name ?? '');
   const [description, setDescription] = useState(group?.description ?? '');
   const [ownKey, setOwnKey] = useState<OwnKey | null>(null);
-  // It also carries the fields that this form does not show, since a template is replaced whole.
-  const [draft, setDraft] = useState<Template>(group?.template ?? { presets: [{ kind: 'publish' }] });
-  const [bound, setBound] = useState(connectionsText(group?.template.connections));
-  const { template: rights, presets, problem: rightsProblem } = readDraft(draft);
-  const { problem: boundProblem, ...connections } = readConnections(bound, !group);
-  const template = { ...rights, ...connections };
-  const problem = rightsProblem ?? boundProblem;
+  const { template, fields, problem } = useTemplate(account, group);
   const unscoped = (group ?? ownKey)?.unscoped ?? false;
   const keyProblem = ownKey && publicKeyProblem(ownKey.public_key, 'account');
 
@@ -178,18 +210,7 @@ export function GroupDialog({ account, group, onClose }: Props): React.ReactElem
       />
       <PlainField label="Description" optional value={description} onChange={setDescription} />
       {group ? null : <GroupKeyFields value={ownKey} onChange={setOwnKey} />}
-      {unscoped ? null : <TemplateFields account={account} draft={draft} onChange={setDraft} />}
-      {unscoped ? null : (
-        <PlainField
-          label="Connections of each user"
-          optional
-          placeholder={!group && presets.some(({ kind }) => kind === 'inbox') ? '10 for end users' : 'Unlimited'}
-          help="At a time, over all of a user’s credentials. A dead connection gives way to a new one."
-          value={bound}
-          onChange={setBound}
-          error={boundProblem}
-        />
-      )}
+      {unscoped ? null : fields}
     </FormDialog>
   );
 }

@@ -50,6 +50,36 @@ it('gives each user an inbox and a bucket, and names the functions after a typo'
   expect(state.groups[1]?.template).not.toHaveProperty('connections');
 });
 
+async function inboxAndConsume() {
+  const { user, state } = renderApp(`${A}/credentials?tab=groups`);
+  await user.click(await button('Create group'));
+  const dialog = within(await screen.findByRole('dialog'));
+  await user.type(dialog.getByLabelText('Name'), 'web');
+  await user.selectOptions(dialog.getByLabelText('Its users may'), 'consume');
+  await user.type(dialog.getByLabelText('Stream'), 'EVENTS');
+  await user.click(dialog.getByRole('button', { name: 'Add preset' }));
+  await user.selectOptions(found(dialog.getAllByLabelText('Its users may')[1]), 'inbox');
+  return { user, state, dialog, create: () => dialog.getByRole('button', { name: 'Create group' }) };
+}
+
+it('lets users with a private inbox read a whole stream only if they are services', async () => {
+  const { user, state, dialog, create } = await inboxAndConsume();
+  await dialog.findAllByText(/Every user would read all of EVENTS/);
+  expect(create().getAttribute('aria-disabled')).toBe('true');
+  await user.click(dialog.getByRole('checkbox', { name: /Its users are my own services/ }));
+  dialog.getByPlaceholderText('Unlimited');
+  await user.click(create());
+  await screen.findByText(/get replies on _INBOX_/);
+  expect(state.groups[1]?.template).not.toHaveProperty('connections');
+});
+
+it('bounds end users who share a named consumer', async () => {
+  const { user, dialog, create } = await inboxAndConsume();
+  await user.type(dialog.getByLabelText(/^Consumer/), 'shared');
+  await user.click(create());
+  await screen.findByText('At most 10 connections for each user');
+});
+
 it("bounds and frees the connections of a group's users", async () => {
   const state = freightState();
   const { user } = renderApp(`${A}/credentials?tab=groups`, state);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { followsDefaults, subjectRights } from '../lib/permissions';
-import { type Preset, presetProblem, presetWords, tidyPreset } from './presets';
+import { passesForService, type Preset, presetProblem, presetWords, tidyPreset } from './presets';
 
 const TYPED = { subjects: ['a'], stream: 'S', consumer: 'c', bucket: 'b' };
 
@@ -35,6 +35,16 @@ it.each<[Preset, boolean]>([
   [{ kind: 'inbox', subjects: ['_INBOX.>'] }, false],
 ])('%j can be sent: %s', (preset, valid) => {
   expect(presetProblem(preset) === null).toBe(valid);
+});
+
+it.each<[Preset, boolean]>([
+  [{ kind: 'publish', subjects: ['chat.{{account-name()}}'] }, true],
+  [{ kind: 'publish', subjects: ['chat.{{name()}}'] }, false],
+  [{ kind: 'subscribe', subjects: ['news'] }, false],
+  [{ kind: 'read_kv', bucket: 'b_{{tag(id)}}' }, false],
+  [{ kind: 'inbox', subjects: ['_INBOX_{{subject()}}.>'] }, true],
+])('with an inbox, a stream and %j, a group passes for a service: %s', (preset, service) => {
+  expect(passesForService({ presets: [{ kind: 'inbox' }, { kind: 'consume', stream: 'S' }, preset] })).toBe(service);
 });
 
 it('applies the default permissions only to a template that says nothing', () => {

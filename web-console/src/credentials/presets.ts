@@ -2,6 +2,7 @@ import type { components } from '../api/schema';
 import { nameProblem, subjectProblem } from '../lib/subject';
 
 export type Preset = components['schemas']['Preset'];
+type Template = components['schemas']['ScopeTemplate'];
 export type PresetKind = Preset['kind'];
 type Takes = 'subjects' | 'stream' | 'bucket' | 'inbox';
 
@@ -60,6 +61,27 @@ export function presetProblem(preset: Preset): string | null {
   return /^[\w-]+$/.test((bucket ?? '').replace(USER_ID, 'x'))
     ? null
     : 'A bucket’s name is needed: letters, digits, _, - and {{tag(KEY)}}.';
+}
+
+/**
+ * Whether the users consume or respond, and have only a private inbox of their own. The API takes such a group for a service's:
+ * it sets no bound on connections, and lets `consume` read the whole stream.
+ */
+export function passesForService({ presets = [], publish, subscribe }: Template): boolean {
+  const has = (kind: PresetKind) => presets.some((preset) => preset.kind === kind);
+  const named = JSON.stringify([presets.filter(({ kind }) => kind !== 'inbox'), publish?.allow]);
+  const perUser = [...named.matchAll(FUNCTION)].some(([, ofAccount]) => !ofAccount);
+  return (
+    has('inbox') && (has('consume') || has('respond')) && !has('subscribe') && !subscribe?.allow?.length && !perUser
+  );
+}
+
+/** Why end users must not get these presets, in a group that {@link passesForService}. */
+export function wholeStreamProblem(presets: readonly Preset[]): string | null {
+  const whole = presets.find(({ kind, stream, consumer }) => kind === 'consume' && stream && !consumer);
+  return whole
+    ? `Every user would read all of ${whole.stream}. Add a “Subscribe” preset such as users.{{tag(id)}}.>, or tick “Its users are my own services”.`
+    : null;
 }
 
 /** Such as "consume ORDERS as billing". */

@@ -1,3 +1,4 @@
+export const OF_END_USERS = 10;
 const MOST = 10_000;
 const UNLIMITED = -1;
 

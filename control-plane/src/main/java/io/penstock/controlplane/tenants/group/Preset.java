@@ -24,7 +24,7 @@ public record Preset(
 
         @Nullable
         @Doc(
-                "For `consume`. Without it, users may also create and delete consumers of the stream. In a group with `inbox` or with per-user subjects to subscribe to, they reach only their own consumers, on subjects that they may subscribe to. It may contain `{{tag(KEY)}}` or `{{subject()}}`.")
+                "For `consume`. Without it, users may also create and delete consumers of the stream. Add `inbox` and a `subscribe` preset to keep them to their own consumers, on subjects that they may subscribe to. With `inbox` alone they read the whole stream. It may contain `{{tag(KEY)}}` or `{{subject()}}`.")
         String consumer,
 
         @Nullable @Doc("For the KV and object kinds. It may contain `{{tag(KEY)}}` or `{{subject()}}`.")
