@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { AckPolicy, jetstream, jetstreamManager } from '@nats-io/jetstream';
-import { type NatsConnection, wsconnect } from '@nats-io/nats-core';
+import { type Authenticator, type NatsConnection, wsconnect } from '@nats-io/nats-core';
+import { Objm } from '@nats-io/obj';
 import { expect, test } from '@playwright/test';
 import { UNLIMITED } from '../support/identities/keys.ts';
 import { logIn, registerKey, type Signer, signedUser, UNSCOPED, untilSynced } from '../support/identities/signer.ts';
@@ -11,7 +12,10 @@ const PRESETS = [
   { kind: 'inbox' },
   { kind: 'subscribe', subjects: ['users.{{tag(id)}}.>'] },
   { kind: 'consume', stream: 'EVENTS' },
+  { kind: 'read_objects', bucket: 'pictures' },
 ];
+
+type Open = (servers: string, id: string, authenticator: Authenticator) => Promise<NatsConnection>;
 
 type Follow = (
   connection: NatsConnection,
@@ -25,17 +29,17 @@ let users: Signer & { group: string };
 let backend: NatsConnection;
 const open: NatsConnection[] = [];
 
-/** The function that the guide prints. */
-function guidesFollow(): Follow {
+/** A function that the guide prints. */
+function fromGuide(name: string): unknown {
   const guide = readFileSync(new URL('../../../docs/guide/end-users.md', import.meta.url), 'utf8');
-  const code = /^async function follow[^]*?^}/m.exec(guide)?.[0] ?? '';
+  const code = new RegExp(`^(async )?function ${name}[^]*?^}`, 'm').exec(guide)?.[0] ?? '';
   // eslint-disable-next-line @typescript-eslint/no-implied-eval
-  return (new Function('jetstream', `return ${code}`) as (client: typeof jetstream) => Follow)(jetstream);
+  const define = new Function('jetstream', 'wsconnect', `return ${code}`) as (...imports: unknown[]) => unknown;
+  return define(jetstream, wsconnect);
 }
 
 async function tab(id: string): Promise<NatsConnection> {
-  const options = { servers: addresses().websocket, authenticator: signedUser(users, id), inboxPrefix: `_INBOX_${id}` };
-  const connection = await wsconnect(options);
+  const connection = await (fromGuide('open') as Open)(addresses().websocket, id, signedUser(users, id));
   open.push(connection);
   return connection;
 }
@@ -62,7 +66,7 @@ test('a page gets each of its events once, across a reconnect and a reload', asy
   const shown: string[] = [];
   let seen = 0;
   const follow = (connection: NatsConnection): void => {
-    guidesFollow()(connection, 'alice', seen, (text, seq) => {
+    (fromGuide('follow') as Follow)(connection, 'alice', seen, (text, seq) => {
       shown.push(text);
       seen = seq;
     }).catch((error: unknown) => connection.isClosed() || shown.push(String(error)));
@@ -105,6 +109,14 @@ test("a user reaches neither another's events nor the backend's consumer, and ca
   await jetstream(await tab('bob')).consumers.get('EVENTS', { filter_subjects: 'users.bob.>' });
 });
 
+test('a page reads more objects than its user may have watchers, in turn and at once', async () => {
+  await (await new Objm(backend).create('pictures')).putBlob({ name: 'logo' }, Buffer.from('picture'));
+  const pictures = await new Objm(await tab('frank')).open('pictures');
+  const read = async () => Buffer.from((await pictures.getBlob('logo')) ?? []).toString();
+  for (let i = 0; i < 30; i++) expect(await read()).toBe('picture');
+  expect(new Set(await Promise.all(Array.from({ length: 30 }, read)))).toEqual(new Set(['picture']));
+});
+
 test('a user has ten connections by default, the tenant sees the refusal, and a lower bound applies at once', async () => {
   const tabs = await Promise.all(Array.from({ length: 10 }, () => tab('dave')));
   await expect(tab('dave')).rejects.toThrow(/maximum user connections exceeded/);
@@ -114,7 +126,7 @@ test('a user has ten connections by default, the tenant sees the refusal, and a 
     .toContain('its signing-key group allows 10');
   await Promise.all(tabs.map((connection) => connection.flush()));
 
-  await shop.call('PATCH', `/signing-key-groups/${users.group}`, { template: { presets: PRESETS, connections: 3 } });
+  await shop.change(`/signing-key-groups/${users.group}`, { template: { presets: PRESETS, connections: 3 } });
   await untilSynced(shop);
   await expect
     .poll(async () => {

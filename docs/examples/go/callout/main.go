@@ -107,6 +107,8 @@ func (s service) admit(request *jwt.AuthorizationRequestClaims) (string, error) 
 	user.Expires = token.Expiry.Unix()
 	user.Pub.Allow.Add("users." + token.Subject + ".>")
 	user.Sub.Allow.Add("users."+token.Subject+".>", "_INBOX_"+token.Subject+".>")
+	// Penstock reads this entry as a bound on the user's connections. Other servers ignore it.
+	user.Pub.Deny.Add("$SYS.$CONNECTIONS.10")
 	return user.Encode(s.targetKey)
 }
 

@@ -209,7 +209,8 @@ class UserBoundsWireTest extends MqttCases {
                 })
                 .toList();
 
-        assertThat(reads).allSatisfy(read -> assertThat(read).succeedsWithin(PATIENCE).isEqualTo("picture"));
+        assertThat(reads)
+                .allSatisfy(read -> assertThat(read).succeedsWithin(PATIENCE).isEqualTo("picture"));
     }
 
     @Test

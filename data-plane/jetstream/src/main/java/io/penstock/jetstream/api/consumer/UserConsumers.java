@@ -112,7 +112,9 @@ final class UserConsumers {
         }
         User user = new User(stream, config.metadata().get(ConsumerRules.USER_KEY));
         Queue<Waiting> queue = waiting.computeIfAbsent(
-                user, _ -> new PriorityQueue<>(Comparator.comparingLong(one -> one.call().heard())));
+                user,
+                _ -> new PriorityQueue<>(
+                        Comparator.comparingLong(one -> one.call().heard())));
         if (queue.size() == MOST_WAITING_OF_USER) {
             return false;
         }
@@ -137,7 +139,8 @@ final class UserConsumers {
         Queue<Waiting> queue = waiting.get(user);
         long places = Math.max(1, most(queue.element().call()) - taken(user, ""));
         List<Waiting> due = new ArrayList<>();
-        while (!queue.isEmpty() && (due.size() < places || isOverdue(queue.element().call()))) {
+        while (!queue.isEmpty()
+                && (due.size() < places || isOverdue(queue.element().call()))) {
             due.add(queue.remove());
         }
         if (queue.isEmpty()) {
