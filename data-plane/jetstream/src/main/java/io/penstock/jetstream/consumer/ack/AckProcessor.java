@@ -137,12 +137,6 @@ public final class AckProcessor {
                 || update.isPutOff(entry, context.loop().steady());
     }
 
-    /** Whether a worker has yet to answer this message. */
-    public boolean isWithWorker(long sequence) {
-        PendingSet.Entry entry = pending().get(sequence);
-        return entry != null && entry.awaitsAck() && !entry.queued() && !isDelayed(entry);
-    }
-
     // --- acknowledgements -----------------------------------------------------------------------------------------
 
     /**

@@ -80,7 +80,7 @@ public final class Delivery {
             pace.begin(context.store().state().lastSequence());
         }
         if (config().deliverSubject().isEmpty()) {
-            pulls = new PullQueue(context, progress, outlet, this::available, acks::isWithWorker, wake);
+            pulls = new PullQueue(context, progress, outlet, this::available, this::isWithWorker, wake);
         } else {
             startPush();
         }
@@ -490,6 +490,12 @@ public final class Delivery {
     /** What could be handed out now, new messages and redeliveries; {@link Long#MAX_VALUE} while that is not known. */
     private long available() {
         return count(Allowance.ofRequest()) ? numPending() + live().pending().queued() : Long.MAX_VALUE;
+    }
+
+    /** Whether a worker has yet to answer this message. */
+    private boolean isWithWorker(long sequence) {
+        PendingSet.Entry entry = live().pending().get(sequence);
+        return entry != null && entry.awaitsAck() && !entry.queued() && !acks.isDelayed(entry);
     }
 
     public void withdrawPulls(List<WithdrawnPull> into) {
