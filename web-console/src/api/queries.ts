@@ -226,7 +226,7 @@ export function messageQuery(account: string, stream: string, seq: string) {
   });
 }
 
-export function useAudit(org: string, filter: { resource?: string; action?: string; sinceMs?: number }, enabled = true) {
+export function useAudit(org: string, filter: { resource?: string; action?: string; sinceMs?: number; publishes?: 'include' | 'exclude' }, enabled = true) {
   const refetchInterval = useLiveInterval();
   return useInfiniteQuery({
     queryKey: ['audit', org, filter],
@@ -240,6 +240,7 @@ export function useAudit(org: string, filter: { resource?: string; action?: stri
               'page[size]': 50,
               ...(filter.resource ? { 'filter[resource]': filter.resource } : {}),
               ...(filter.action ? { 'filter[action]': filter.action } : {}),
+              ...(filter.publishes ? { publishes: filter.publishes } : {}),
               ...(filter.sinceMs ? { 'filter[time][gte]': new Date(Date.now() - filter.sinceMs).toISOString() } : {}),
               ...(pageParam ? { 'page[after]': pageParam } : {}),
             },

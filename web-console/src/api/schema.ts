@@ -1065,7 +1065,7 @@ export interface paths {
         put?: never;
         /**
          * Publish a message
-         * @description On any subject but those of the broker (`$JS`, `$SYS`, `_INBOX` and the like). Waits for the acknowledgement when a stream takes the subject.
+         * @description On any subject but those of the broker (`$JS`, `$SYS`, `_INBOX` and the like). Waits for the acknowledgement when a stream takes the subject. If none does, a message with `Nats-Expected-Stream`, `Nats-Msg-Id` or another header for streams gets 422 and is not published. The HTTP headers `traceparent` and `tracestate` are copied to the message.
          */
         post: operations["publishMessage"];
         delete?: never;
@@ -1085,7 +1085,7 @@ export interface paths {
         put?: never;
         /**
          * Send a request
-         * @description Publishes and waits for the first reply. Needs `messages:read` too.
+         * @description Publishes and waits for the first reply. Needs `messages:read` too. The HTTP headers `traceparent` and `tracestate` are copied to the message.
          */
         post: operations["sendRequest"];
         delete?: never;
@@ -11194,6 +11194,11 @@ export interface components {
             included: string;
         };
         PublishResult: {
+            /**
+             * @description `stored`: `stream` stored it. `duplicate`: `stream` had its `Nats-Msg-Id` already. `no_stream`: no stream of the account takes the subject, so only present subscribers got it. `unconfirmed`: a stream may store it but has not said so, because of `no_ack`, a mapping or an open batch.
+             * @enum {string}
+             */
+            outcome: "stored" | "duplicate" | "no_stream" | "unconfirmed";
             /** @description Null when no stream acknowledged the message. */
             stream: string | null;
             /** Format: uint64 */
@@ -22654,6 +22659,8 @@ export interface operations {
                 "filter[resource]"?: string;
                 "filter[time][gte]"?: string;
                 "filter[time][lt]"?: string;
+                /** @description Whether to list the messages that were sent with an API token: `message.published`, `message.requested`, `kv_entry.put`, `counter.incremented` and `schedule.created`. The default is `include` with a filter, and `exclude` without one. */
+                publishes?: "include" | "exclude";
             };
             header?: never;
             path: {

@@ -19,6 +19,7 @@ const SINCE = { all: 0, '1h': 3_600_000, '24h': 86_400_000, '7d': 604_800_000 } 
 const ACTIONS: Record<string, readonly string[]> = {
   Streams: ['stream.created', 'stream.updated', 'stream.purged', 'stream.deleted', 'stream.restored', 'stream.promoted', 'stream.failback_started', 'stream.standby_restored', 'stream.republish_started', 'schedule.created', 'schedule.cancelled', 'snapshot.created', 'snapshot.restored', 'snapshot.downloaded', 'snapshot.deleted', 'snapshot_schedule.created', 'snapshot_schedule.updated', 'snapshot_schedule.deleted'],
   Consumers: ['consumer.created', 'consumer.updated', 'consumer.paused', 'consumer.resumed', 'consumer.reset', 'consumer.deleted', 'dead_letters.redriven', 'dead_letters.discarded'],
+  Messages: ['message.published', 'message.requested', 'kv_entry.put', 'counter.incremented'],
   Buckets: ['kv_bucket.created', 'kv_bucket.updated', 'kv_bucket.deleted', 'object_bucket.created', 'object_bucket.deleted'],
   Credentials: ['credential.issued', 'user.revoked', 'revocation.created', 'signing_key_group.created', 'signing_key_group.updated', 'signing_key_group.deleted', 'auth_callout.created', 'auth_callout.updated', 'auth_callout.deleted'],
   People: ['member.updated', 'member.removed', 'invitation.created', 'role.given'],
@@ -28,18 +29,22 @@ const ACTIONS: Record<string, readonly string[]> = {
   Billing: ['subscription.changed', 'budget.created', 'budget.updated', 'budget.lifted', 'billing_profile.updated', 'organization.standing_changed'],
 };
 
+/** The choice of action that lists the whole log. */
+const EVERYTHING = 'all';
+
 const words = (action: string) => action.replace(/[._]/g, ' ');
 
 export function AuditPage() {
   const { org } = useOrgHere();
   const search = useSearch({ from: '/orgs/$org/audit' });
   const navigate = useNavigate();
-  const filtered = Boolean(search.action || search.since);
-  const filter = { ...(search.action ? { action: search.action } : {}), ...(search.since ? { sinceMs: SINCE[search.since] } : {}) };
+  const chosen = search.action === EVERYTHING ? undefined : search.action;
+  const filtered = Boolean(chosen || search.since);
+  const filter = { publishes: search.action ? 'include' : 'exclude', ...(chosen ? { action: chosen } : {}), ...(search.since ? { sinceMs: SINCE[search.since] } : {}) } as const;
   const query = useAudit(org.id, filter);
   const rows = query.data?.pages.flatMap((page) => page.data) ?? [];
   const known = Object.values(ACTIONS).flat();
-  const seen = [...new Set([...rows.map((event) => event.action), ...(search.action ? [search.action] : [])])].filter((action) => !known.includes(action)).sort();
+  const seen = [...new Set([...rows.map((event) => event.action), ...(chosen ? [chosen] : [])])].filter((action) => !known.includes(action)).sort();
   const go = (change: { action?: string | undefined; since?: keyof typeof SINCE | undefined }) => {
     const next = { ...search, ...change };
     void navigate({
@@ -55,7 +60,8 @@ export function AuditPage() {
       <div className="toolbar">
         <span className="input quiet fill" style={{ width: 250 }}>
           <select aria-label="Action" value={search.action ?? ''} onChange={(event) => go({ action: event.target.value || undefined })}>
-            <option value="">All actions</option>
+            <option value="">All but publishes by tokens</option>
+            <option value={EVERYTHING}>All actions</option>
             {Object.entries(ACTIONS).map(([group, actions]) => (
               <optgroup key={group} label={group}>
                 {actions.map((action) => (
@@ -98,7 +104,7 @@ export function AuditPage() {
           <NoMatch
             title="No matching event"
             filters={[
-              ...(search.action ? [{ name: 'what', value: words(search.action), onRemove: () => go({ action: undefined }) }] : []),
+              ...(chosen ? [{ name: 'what', value: words(chosen), onRemove: () => go({ action: undefined }) }] : []),
               ...(search.since ? [{ name: 'within', value: SINCE_WORDS[search.since], onRemove: () => go({ since: undefined }) }] : []),
             ]}
             onClear={() => go({ action: undefined, since: undefined })}
@@ -121,7 +127,7 @@ export function AuditPage() {
                 Older 50
               </Button>
             ) : (
-              <span>{filtered ? 'That is all of them.' : 'This is the whole log.'}</span>
+              <span>{filtered || !search.action ? 'That is all of them.' : 'This is the whole log.'}</span>
             )}
             <DownloadList name="audit-log" read={() => auditCsv(org.id, filter)} />
           </div>

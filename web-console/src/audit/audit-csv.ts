@@ -20,8 +20,15 @@ const COLUMNS: Columns<AuditEvent> = {
   hash: (event) => event.hash,
 };
 
-export function auditCsv(org: string, { action, sinceMs }: { action?: string; sinceMs?: number }) {
+interface Filter {
+  action?: string;
+  sinceMs?: number;
+  publishes: 'include' | 'exclude';
+}
+
+export function auditCsv(org: string, { action, sinceMs, publishes }: Filter) {
   const filter = {
+    publishes,
     ...(action ? { 'filter[action]': action } : {}),
     ...(sinceMs ? { 'filter[time][gte]': new Date(Date.now() - sinceMs).toISOString() } : {}),
   };

@@ -19,8 +19,9 @@ export function usePublish(account: string) {
   });
 }
 
-export function publishedWords({ stream, seq, duplicate }: PublishResult): string {
-  if (!stream) return 'Published to the subscribers. No stream acknowledged it.';
+export function publishedWords({ outcome, stream, seq, duplicate }: PublishResult): string {
+  if (outcome === 'no_stream') return 'Not stored: no stream takes this subject. Only present subscribers got it.';
+  if (!stream) return 'Published, but no stream confirmed that it stored the message.';
   if (duplicate) return `Not stored again: message ${count(seq ?? 0)} of ${stream} has the same Nats-Msg-Id.`;
   return `Stored in ${stream} as message ${count(seq ?? 0)}.`;
 }
@@ -44,7 +45,7 @@ export function PublishDialog({ account, what, onClose }: { account: string; wha
     if (!message) return;
     publish.mutate(message, {
       onSuccess: (result) => {
-        if (result.duplicate) return;
+        if (result.outcome !== 'stored') return;
         noteDone(publishedWords(result));
         onClose();
       },
@@ -65,7 +66,9 @@ export function PublishDialog({ account, what, onClose }: { account: string; wha
     >
       <MessageFields draft={draft} onChange={setDraft} headersHelp={leftOutWords(what.leftOut ?? [])} />
       {command ? <Command>{command}</Command> : null}
-      {publish.data?.duplicate ? <Note tone="watch" role="alert" title={publishedWords(publish.data)} /> : null}
+      {publish.data && publish.data.outcome !== 'stored' ? (
+        <Note tone="watch" role="alert" title={publishedWords(publish.data)} />
+      ) : null}
     </FormDialog>
   );
 }

@@ -8,7 +8,7 @@ const ORDERS = `${ACCOUNT_API}/streams/ORDERS`;
 it('publishes the typed bytes and headers, and sends them as a request', async () => {
   const app = renderOrders('/messages');
   const { api } = app;
-  api.answer('POST', /messages$/, { stream: 'ORDERS', seq: '7' });
+  api.answer('POST', /messages$/, { outcome: 'stored', stream: 'ORDERS', seq: '7' });
   api.answer('POST', /request$/, { outcome: 'no_responders' });
   await fill('Subject', 'orders.new');
   await fill('Headers', 'A: 1');
@@ -34,7 +34,7 @@ it('deletes a message, purges one subject, and says that a duplicate was not sto
   const { api, state } = app;
   for (const orders of state.streams.values()) put(orders, 'orders.a', 'x', Date.now());
   api.answer('DELETE', /messages\/1$/);
-  api.answer('POST', /messages$/, { stream: 'ORDERS', seq: '1', duplicate: true });
+  api.answer('POST', /messages$/, { outcome: 'duplicate', stream: 'ORDERS', seq: '1', duplicate: true });
   await expectNeeds(app, [
     ['Delete message', 'streams:write'],
     [/^More actions/, 'streams:write'],
@@ -56,6 +56,21 @@ it('deletes a message, purges one subject, and says that a duplicate was not sto
   await fill('Subject', 'orders.a');
   await submit('Publish message');
   await see('Not stored again: message 1 of ORDERS', '[role=dialog]');
+});
+
+it('keeps the dialog open until a stream has stored the message', async () => {
+  const { api } = renderOrders('/streams/ORDERS');
+  await press('Publish');
+  await fill('Subject', 'order.a');
+  api.answer('POST', /messages$/, { outcome: 'no_stream' });
+  await submit('Publish message');
+  await see('Not stored: no stream takes this subject.', '[role=dialog]');
+  api.answer('POST', /messages$/, { outcome: 'unconfirmed' });
+  await submit('Publish message');
+  await see('no stream confirmed', '[role=dialog]');
+  api.answer('POST', /messages$/, { outcome: 'stored', stream: 'ORDERS', seq: '7' });
+  await submit('Publish message');
+  await see('Stored in ORDERS as message 7.');
 });
 
 it('joins the parts of an export with the filters of the page, and says where a long one ends', async () => {

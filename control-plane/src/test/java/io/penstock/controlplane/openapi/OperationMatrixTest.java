@@ -210,7 +210,7 @@ class OperationMatrixTest extends ApiTest {
     @Test
     void readRightsChangeNothingThatOthersSee() {
         useOwnTenant();
-        String events = "/v1/orgs/" + tenant.org() + "/audit-events?page[size]=500";
+        String events = "/v1/orgs/" + tenant.org() + "/audit-events?page[size]=500&publishes=include";
         String checklist = tenant.accountPath() + "/onboarding";
         List<ApiClient> readers = List.of(
                 tenant.join(base, "viewer", null),

@@ -42,7 +42,17 @@ public class AuditResource {
     private static final int MAX_VERIFIED_EVENTS = 1_000;
 
     private static final Set<String> PARAMETERS = Set.of(
-            "page[size]", "page[after]", "filter[action]", "filter[resource]", "filter[time][gte]", "filter[time][lt]");
+            "page[size]",
+            "page[after]",
+            "filter[action]",
+            "filter[resource]",
+            "filter[time][gte]",
+            "filter[time][lt]",
+            "publishes");
+
+    /** Leaves out the single messages that programs send. The index {@code audit_event_without_publishes} has the same condition. */
+    private static final String WITHOUT_PUBLISHES = " and (tokenId is null or action not in ('message.published',"
+            + " 'message.requested', 'kv_entry.put', 'counter.incremented', 'schedule.created'))";
 
     private final RequestInfo request;
     private final Tenancy tenancy;
@@ -100,6 +110,15 @@ public class AuditResource {
     @Param(name = "filter[resource]", doc = @Doc("Exact path."))
     @Param(name = "filter[time][gte]", doc = @Doc(format = "date-time"))
     @Param(name = "filter[time][lt]", doc = @Doc(format = "date-time"))
+    @Param(
+            name = "publishes",
+            doc =
+                    @Doc(
+                            value =
+                                    "Whether to list the messages that were sent with an API token: `message.published`,"
+                                            + " `message.requested`, `kv_entry.put`, `counter.incremented` and `schedule.created`."
+                                            + " The default is `include` with a filter, and `exclude` without one.",
+                            values = {"include", "exclude"}))
     public Paging.Page<AuditEvent> list(@PathParam("org") String org, @Context UriInfo uri) {
         for (String name : uri.getQueryParameters().keySet()) {
             if (!PARAMETERS.contains(name)) {
@@ -114,6 +133,9 @@ public class AuditResource {
         equal(uri, "filter[resource]", "resource", query, parameters);
         time(uri, "filter[time][gte]", "time >= :from", "from", query, parameters);
         time(uri, "filter[time][lt]", "time < :to", "to", query, parameters);
+        if (!listsPublishes(uri)) {
+            query.append(WITHOUT_PUBLISHES);
+        }
         return tenancy.onOrganization(request.principal(), org, scope -> {
             scope.require(Permission.AUDIT_READ);
             parameters.put("org", scope.orgId());
@@ -122,6 +144,15 @@ public class AuditResource {
                     .list();
             return paging.page(window, rows, row -> row.id, this::view);
         });
+    }
+
+    private static boolean listsPublishes(UriInfo uri) {
+        return switch (uri.getQueryParameters().getFirst("publishes")) {
+            case null -> uri.getQueryParameters().keySet().stream().anyMatch(name -> name.startsWith("filter["));
+            case "include" -> true;
+            case "exclude" -> false;
+            default -> throw ProblemException.invalidQuery("publishes", "include or exclude");
+        };
     }
 
     /** One part of the chain. {@code verified} counts the intact events from the first, and {@code hash} is the last one's. */

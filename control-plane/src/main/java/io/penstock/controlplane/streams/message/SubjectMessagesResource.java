@@ -26,6 +26,8 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,6 +70,14 @@ public class SubjectMessagesResource {
     /** {@code stream} and {@code seq} are null when no stream acknowledged the message. */
     @Schema
     public record PublishResult(
+            @Doc(
+                    value = "`stored`: `stream` stored it. `duplicate`: `stream` had its `Nats-Msg-Id` already."
+                            + " `no_stream`: no stream of the account takes the subject, so only present subscribers"
+                            + " got it. `unconfirmed`: a stream may store it but has not said so, because of `no_ack`,"
+                            + " a mapping or an open batch.",
+                    values = {"stored", "duplicate", "no_stream", "unconfirmed"})
+            String outcome,
+
             @Nullable @Doc("Null when no stream acknowledged the message.")
             String stream,
 
@@ -91,13 +101,17 @@ public class SubjectMessagesResource {
             id = "publishMessage",
             summary = "Publish a message",
             description = "On any subject but those of the broker (`$JS`, `$SYS`, `_INBOX` and the like). Waits for"
-                    + " the acknowledgement when a stream takes the subject.",
+                    + " the acknowledgement when a stream takes the subject. If none does, a message with"
+                    + " `Nats-Expected-Stream`, `Nats-Msg-Id` or another header for streams gets 422 and is not"
+                    + " published. The HTTP headers `traceparent` and `tracestate` are copied to the message.",
             dryRun = true,
             parameters = "IdemKey")
-    public RestResponse<PublishResult> publish(@PathParam("account") String account, Body<MessageSend> body) {
-        Messaging.Outgoing message = publisher.checked(account, body.read());
+    public RestResponse<PublishResult> publish(
+            @PathParam("account") String account, @Context HttpHeaders http, Body<MessageSend> body) {
+        Messaging.Outgoing message = message(account, http, body);
         return commands.of(() -> publisher.publish(account, message))
                 .plan(() -> {
+                    var _ = publisher.destination(account, message);
                     checks.requireAccepted(account, message.subject(), message.payload().length);
                     return DryRun.action(Map.of("messages", "1"));
                 })
@@ -113,12 +127,14 @@ public class SubjectMessagesResource {
     @Endpoint(
             id = "sendRequest",
             summary = "Send a request",
-            description = "Publishes and waits for the first reply. Needs `messages:read` too.")
+            description = "Publishes and waits for the first reply. Needs `messages:read` too. The HTTP headers"
+                    + " `traceparent` and `tracestate` are copied to the message.")
     public RequestResult request(
             @PathParam("account") String account,
             @QueryParam("timeout") @Doc(value = "At most `30s`.", byDefault = "5s") String timeout,
+            @Context HttpHeaders http,
             Body<MessageSend> body) {
-        Messaging.Outgoing message = publisher.checked(account, body.read());
+        Messaging.Outgoing message = message(account, http, body);
         return publisher.request(account, message, timeout == null ? DEFAULT_TIMEOUT : timeout(timeout));
     }
 
@@ -137,6 +153,13 @@ public class SubjectMessagesResource {
             @PathParam("account") String account,
             @QueryParam("subject") @Doc(value = "Wildcards allowed.", byDefault = ">") String subject) {
         tails.subject(account, OwnSubjects.watched(subject), message -> Messages.view(message, Tails.PREVIEW));
+    }
+
+    private Messaging.Outgoing message(String account, HttpHeaders http, Body<MessageSend> body) {
+        return TraceContext.addTo(
+                publisher.checked(account, body.read()),
+                http.getHeaderString(TraceContext.PARENT),
+                http.getHeaderString(TraceContext.STATE));
     }
 
     private static Duration timeout(String given) {
