@@ -17,7 +17,7 @@ class ArchitectureTest {
             List.of("node"),
             List.of("websocket", "cluster", "gateway"),
             List.of("remote"),
-            List.of("leafnode", "mqtt"),
+            List.of("leafnode", "mqtt", "http"),
             List.of("client"),
             List.of("account"),
             List.of("trace", "reads", "resend"),

@@ -45,6 +45,9 @@ public final class ClientConnection extends UserConnection {
     /** Whether it takes header blocks; written and read as {@link #echo} is. */
     boolean headers;
 
+    /** Whether its operations come from HTTP requests; written and read as {@link #echo} is. */
+    private boolean overHttp;
+
     /** Null while nothing is traced. Written by the loop; lanes may see a change a moment later. */
     public ProtocolTrace trace;
 
@@ -56,6 +59,11 @@ public final class ClientConnection extends UserConnection {
         this.holdTicker = new HoldTicker(lane.loop, workerHolds, this::whileHolding);
         this.session = new ClientSession(this);
         applyTrace();
+    }
+
+    /** Call before the login. The socket then says nothing about a worker's life, and gets no pings. */
+    public void carryHttp() {
+        overHttp = true;
     }
 
     /** On the loop. */
@@ -103,6 +111,9 @@ public final class ClientConnection extends UserConnection {
 
     @Override
     public void hold(Lane from, RoutingAccount account, String sid, HoldMark mark) {
+        if (overHttp) {
+            return;
+        }
         // The node must not send acks that the client itself may not send.
         boolean mayAck = tracksReplies || permissions().canPublish(mark.ackSubject());
         if (mayAck && !workerHolds.add(account, sid, mark)) {
@@ -266,6 +277,8 @@ public final class ClientConnection extends UserConnection {
     @Override
     protected void optionsChanged() {
         applyTrace();
-        keepAlive().setInterval(context.pingInterval(type()).toNanos());
+        if (!overHttp) {
+            keepAlive().setInterval(context.pingInterval(type()).toNanos());
+        }
     }
 }

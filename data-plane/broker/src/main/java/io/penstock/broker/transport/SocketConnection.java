@@ -361,6 +361,16 @@ public abstract class SocketConnection {
         closeChannel();
     }
 
+    /** Ends the connection and drops its waiting output, but leaves the socket open for a successor. */
+    public final void leaveSocket() {
+        assert lane.checkCurrent();
+        end(ClosedReason.CLIENT_CLOSED);
+        refusing = true;
+        outbound.close();
+        holds.clear();
+        channel.pipeline().remove(input);
+    }
+
     /** The peer sends no more, and everything that it sent is processed. */
     void inputEnded() {
         // A connection that is closing goes on to send its last bytes, unless it has sent them.

@@ -31,6 +31,7 @@ import io.penstock.broker.client.CookieCredentials;
 import io.penstock.broker.client.ProxyStart;
 import io.penstock.broker.client.TlsStart;
 import io.penstock.broker.client.UserConnection;
+import io.penstock.broker.http.HttpSession;
 import io.penstock.broker.leafnode.Leaves;
 import io.penstock.broker.mqtt.MqttListener;
 import io.penstock.broker.options.ProxyProtocol;
@@ -48,7 +49,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes WebSocket connections of clients and leaf nodes into the broker. On the connections' loops. */
+/** Takes WebSocket connections of clients and leaf nodes, and HTTP clients, into the broker. On the connections' loops. */
 public final class WebSocketListener {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketListener.class);
     private final ClientContext shared;
@@ -72,21 +73,25 @@ public final class WebSocketListener {
         }
         pipeline.addLast("http", new HttpServerCodec(WebSocketUpgrade.MAX_REQUEST, WebSocketUpgrade.MAX_REQUEST, 8192));
         InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
-        Upgrade upgrade = new Upgrade(lane, options, tls, peer);
-        pipeline.addLast("upgrade", upgrade);
+        Upgrade upgrade = awaitRequest(channel, new Upgrade(lane, options, tls, peer));
         if (shared.options().proxyProtocol().appliesTo(ProxyProtocol.Listener.WEBSOCKET, peer.getAddress())) {
             ProxyStart.begin(channel, source -> upgrade.peer = source, () -> {
                 var _ = channel.close();
             });
         }
-        var _ = lane.loop.schedule(
+    }
+
+    private static Upgrade awaitRequest(Channel channel, Upgrade upgrade) {
+        channel.pipeline().addLast("upgrade", upgrade);
+        var _ = upgrade.lane.loop.schedule(
                 () -> {
                     if (!upgrade.done) {
                         var _ = channel.close();
                     }
                 },
-                options.handshakeTimeout().toMillis(),
+                upgrade.options.handshakeTimeout().toMillis(),
                 TimeUnit.MILLISECONDS);
+        return upgrade;
     }
 
     /** Waits for the request, answers it, and makes room for the protocol. */
@@ -108,7 +113,10 @@ public final class WebSocketListener {
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
-            if (message instanceof HttpRequest head && !done) {
+            if (message instanceof HttpRequest head && !done && HttpSession.takes(head)) {
+                done = true;
+                beginHttp(context.channel(), head);
+            } else if (message instanceof HttpRequest head && !done) {
                 request = head;
                 WebSocketUpgrade.Refusal refusal = check();
                 if (refusal != null) {
@@ -118,6 +126,44 @@ public final class WebSocketListener {
             if (message instanceof LastHttpContent && !done) {
                 done = true;
                 upgrade(context);
+            }
+        }
+
+        private void beginHttp(Channel channel, HttpRequest head) {
+            channel.pipeline().remove(this);
+            client = peer.getAddress();
+            new HttpSession(new ForHttp(channel), client).start(channel.pipeline(), head);
+        }
+
+        private final class ForHttp implements HttpSession.Listener {
+            private final Channel channel;
+
+            ForHttp(Channel channel) {
+                this.channel = channel;
+            }
+
+            @Override
+            public ClientConnection newConnection() {
+                String nonce = shared.access().newNonce();
+                return new ClientConnection(
+                        shared, lane, channel, describe(channel.pipeline(), ConnectionType.WEBSOCKET, nonce, null));
+            }
+
+            @Override
+            public boolean allowsCertificate(ConnectionInfo info) {
+                return tls == null || shared.access().webSocketTls().isPinned(info.peerCertificates());
+            }
+
+            @Override
+            public String originProblem(HttpHeaders headers) {
+                return WebSocketUpgrade.originProblem(headers, options, tls != null);
+            }
+
+            @Override
+            public void upgrade(HttpRequest head) {
+                TlsContexts current = shared.access().webSocketTls();
+                awaitRequest(channel, new Upgrade(lane, shared.options().webSocket(), current, peer));
+                channel.pipeline().context(HttpServerCodec.class).fireChannelRead(head);
             }
         }
 

@@ -127,7 +127,7 @@ final class WebSocketUpgrade {
     }
 
     /** Why a browser's page may not connect, or null when it may. */
-    private static String originProblem(HttpHeaders headers, WebSocketOptions options, boolean tls) {
+    static String originProblem(HttpHeaders headers, WebSocketOptions options, boolean tls) {
         String text = headers.get(HttpHeaderNames.ORIGIN);
         if (isEmpty(text)) {
             text = headers.get(HttpHeaderNames.SEC_WEBSOCKET_ORIGIN);
