@@ -13,7 +13,10 @@ async function create(kind: 'generated' | 'own' | 'password') {
   if (kind === 'password') await app.user.click(within(dialog).getByRole('radio', { name: 'Password' }));
   if (kind === 'own') {
     await app.user.click(within(dialog).getByRole('radio', { name: /I have a key/ }));
-    await app.user.type(within(dialog).getByLabelText('Public user nkey'), 'UDTHQKLEKOL4GE5N2CABHOESIXQ6JPWWNRBQGKQJLSIJSYBRNWCCNTWP');
+    await app.user.type(
+      within(dialog).getByLabelText('Public user nkey'),
+      'UDTHQKLEKOL4GE5N2CABHOESIXQ6JPWWNRBQGKQJLSIJSYBRNWCCNTWP',
+    );
   }
   await app.user.click(within(dialog).getByRole('button', { name: 'Create credential' }));
   return { ...app, ready: await screen.findByRole('dialog', { name: /is ready/ }) };
@@ -35,7 +38,12 @@ it('shows the seed only when asked, and closes only once it is stored', async ()
 
 it('leaves no trace of the seed in storage, address or history', async () => {
   const { router } = await create('generated');
-  const kept = JSON.stringify([{ ...localStorage }, { ...sessionStorage }, router.state.location.href, router.history.location.state]);
+  const kept = JSON.stringify([
+    { ...localStorage },
+    { ...sessionStorage },
+    router.state.location.href,
+    router.history.location.state,
+  ]);
   expect(kept).not.toMatch(SEED);
 });
 
@@ -46,13 +54,18 @@ it('gives only a JWT for a key of one’s own', async () => {
   expect(state.issuances[0]?.user_public_key).toMatch(/^UDTHQ/);
 });
 
-it('shows a password and its URL only when asked', async () => {
+it('shows a password, its URL and its curl lines only when asked', async () => {
   const { user, ready } = await create('password');
   await within(ready).findByText(/:\/\/first-app:•+@/);
   expect(ready.textContent).toContain('JavaScript and Rust clients ignore a password in the URL');
   expect(document.body.textContent).not.toContain('psw_');
   await user.click(within(ready).getByRole('button', { name: 'Show' }));
   expect(ready.textContent).toMatch(/:\/\/first-app:psw_\w+@/);
+  for (const path of ['publish/jobs.acme.resize', 'fetch/JOBS/worker', 'acks']) {
+    expect(ready.textContent).toMatch(
+      new RegExp(`curl -sS http://127.0.0.1:\\d+/v1/${path} -H 'Authorization: Bearer psw_\\w+'`),
+    );
+  }
   await user.click(within(ready).getByLabelText('I have stored it'));
   await user.click(within(ready).getByRole('button', { name: 'Done' }));
   await expect.poll(() => document.body.textContent).not.toContain('psw_');
