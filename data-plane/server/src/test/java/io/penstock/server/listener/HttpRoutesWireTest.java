@@ -368,6 +368,18 @@ class HttpRoutesWireTest {
     }
 
     @Test
+    void aRateDelaysRequestsAndLosesNone() throws Exception {
+        push(tenant.claims().tags(List.of("penstock-rate:bytes:100000")).build());
+        TestingHttpClient client = client();
+        for (int job = 1; job <= 4; job++) {
+            assertThat(client.post(password, "publish/jobs.a", "x".repeat(100_000))
+                            .text("/seq"))
+                    .isEqualTo("" + job);
+        }
+        nodes.node(0).awaitLog("of account " + tenant.account.publicKey() + " is rate limited");
+    }
+
+    @Test
     void aPooledSocketCanBecomeAWebSocket() throws Exception {
         TestingHttpClient proxy = client();
         assertThat(proxy.post(password, "publish/jobs.a", "").status()).isEqualTo(200);
