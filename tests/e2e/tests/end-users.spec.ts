@@ -33,7 +33,6 @@ const open: NatsConnection[] = [];
 function fromGuide(name: string): unknown {
   const guide = readFileSync(new URL('../../../docs/guide/end-users.md', import.meta.url), 'utf8');
   const code = new RegExp(`^(async )?function ${name}[^]*?^}`, 'm').exec(guide)?.[0] ?? '';
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval
   const define = new Function('jetstream', 'wsconnect', `return ${code}`) as (...imports: unknown[]) => unknown;
   return define(jetstream, wsconnect);
 }
