@@ -4,9 +4,11 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
+import pg from 'pg';
+import { guide } from '../support/guide.ts';
 import { Key, UNLIMITED } from '../support/identities/keys.ts';
 import { freePorts } from '../support/ports.ts';
-import { root } from '../support/stack.ts';
+import { home, root } from '../support/stack.ts';
 
 // These tests kill their node, so they have their own and leave the shared stack alone.
 
@@ -56,6 +58,32 @@ async function startNode(): Promise<ChildProcess> {
 
 function shell(script: string): string {
   return execFileSync('bash', ['-ec', script], { cwd, env, encoding: 'utf8' });
+}
+
+/** The code blocks of a page of the guide. */
+function blocks(page: string, language: string): string[] {
+  const text = readFileSync(join(guide, page), 'utf8');
+  return [...text.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms'))].map(([, code = '']) => code);
+}
+
+const stateOf = (stream: string) => (JSON.parse(shell(`nats stream info ${stream} --json`)) as { state: object }).state;
+
+/** Makes an empty database in the stack's PostgreSQL, and returns its URL. */
+async function newDatabase(): Promise<string> {
+  const read = (file: string): unknown => JSON.parse(readFileSync(join(home(), file), 'utf8'));
+  const { ports } = read('state.json') as { ports: { postgres: number } };
+  const { postgresSuperuser } = read('secrets.json') as { postgresSuperuser: string };
+  const server = `postgres://postgres:${encodeURIComponent(postgresSuperuser)}@127.0.0.1:${ports.postgres}`;
+  const name = `example_${Date.now()}`;
+  await using admin = await session(`${server}/postgres`);
+  await admin.query(`create database ${name}`);
+  return `${server}/${name}`;
+}
+
+async function session(url: string): Promise<pg.Client & AsyncDisposable> {
+  const client = new pg.Client(url);
+  await client.connect();
+  return Object.assign(client, { [Symbol.asyncDispose]: () => client.end() });
 }
 
 test.beforeEach(async () => {
@@ -119,3 +147,58 @@ for (const [language, command] of Object.entries(commands)) {
     expect(publisher.output()).not.toMatch(/retrying.*message size exceeds/);
   });
 }
+
+test('the worker that replaces an SQS worker finishes a job and has a failed one retried', async () => {
+  await startNode();
+  shell(`nats stream add JOBS --subjects 'jobs.>' --retention work --defaults
+    nats consumer add JOBS worker --pull --defaults --max-deliver 5 --metadata penstock.key_token=2 \\
+      --metadata penstock.key_limit=3 --metadata penstock.hold=15m --metadata penstock.nak_delay=100ms
+    nats pub jobs.acme.resize flaky --jetstream
+    nats pub jobs.acme.resize sound --jetstream`);
+  writeFileSync(join(cwd, 'worker.mjs'), blocks('sqs.md', 'js')[1] ?? '');
+  writeFileSync(
+    join(cwd, 'work.mjs'),
+    `let failures = 0;
+    export async function work(job) {
+      if (job === 'flaky' && failures++ < 2) throw new Error('not yet');
+      console.log('did ' + job);
+    }`,
+  );
+  const worker = start([process.execPath, 'worker.mjs']);
+  await worker.prints(/did sound/);
+  await worker.prints(/did flaky/);
+  await expect.poll(() => stateOf('JOBS')).toMatchObject({ messages: 0, last_seq: 2 });
+});
+
+test('the outbox relay stores each row once after a crash that outlasts the duplicate window', async () => {
+  await startNode();
+  shell("nats stream add ORDERS --subjects 'orders.>' --dupe-window 100ms --defaults");
+  env.DATABASE_URL = await newDatabase();
+  await using database = await session(env.DATABASE_URL);
+  await using slow = await session(env.DATABASE_URL);
+  const [table = '', insert = ''] = blocks('outbox.md', 'sql');
+  const emptied = () =>
+    expect.poll(async () => (await database.query('select from outbox')).rowCount, { intervals: [100] }).toBe(0);
+  writeFileSync(join(cwd, 'relay.mjs'), blocks('outbox.md', 'js')[0] ?? '');
+  await database.query(`${table}
+    create function crash() returns trigger language plpgsql as $$ begin raise 'crash before the delete'; end $$;
+    create trigger crash before delete on outbox for each row execute function crash()`);
+  // This row has the lowest id and commits last.
+  await slow.query(`begin; ${insert}`);
+  await database.query(
+    "insert into outbox (subject, payload) select 'orders.n' || n, n from generate_series(1, 499) n",
+  );
+
+  await start([process.execPath, 'relay.mjs']).prints(/crash before the delete/);
+  expect(stateOf('ORDERS')).toMatchObject({ messages: 100 });
+  await database.query(
+    'create or replace function crash() returns trigger language plpgsql as $$ begin return old; end $$',
+  );
+
+  start([process.execPath, 'relay.mjs']);
+  start([process.execPath, 'relay.mjs']);
+  await emptied();
+  await slow.query('commit');
+  await emptied();
+  expect(stateOf('ORDERS')).toMatchObject({ messages: 500, num_subjects: 500 });
+});
