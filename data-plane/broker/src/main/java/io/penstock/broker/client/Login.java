@@ -52,6 +52,9 @@ public final class Login {
     /** Null while the user has no bound on connections. */
     private UserPlace place;
 
+    /** The account before a second CONNECT, else null. */
+    private LocalAccount left;
+
     private int maxPayload;
 
     private volatile LocalAccount account;
@@ -111,8 +114,19 @@ public final class Login {
                 refuse(named(rejected));
                 resumeInput();
             }
+            case AuthResult.Accepted accepted
+            when changesUser(accepted) -> {
+                refuse(AuthResult.violation("a second CONNECT names another user"));
+                resumeInput();
+            }
             case AuthResult.Accepted accepted -> takePlace(accepted);
         }
+    }
+
+    /** Other threads may still be checking the first user, and would give its rights to the second. */
+    private boolean changesUser(AuthResult.Accepted accepted) {
+        return left != null
+                && (accepted.account() != left || !accepted.identity().equals(identity));
     }
 
     /** The user's bound comes first, so that its refused logins spend nothing of the account's rate of connects. */
@@ -298,6 +312,7 @@ public final class Login {
             connection.leftAccount();
             connection.memory.unbind();
             bound.release(connection);
+            left = bound;
             account = null;
         }
     }

@@ -105,6 +105,22 @@ class OperatorModeTest {
     }
 
     @Test
+    void aSecondConnectMayRepeatItsUserButNotChangeIt() throws Exception {
+        String first = encode(plain(), ACCOUNT);
+        String other = encode(claims(USER, ACCOUNT, UserLimits.SCOPED), SCOPED_KEY);
+        try (TestingWire wire = dial(broker.port(), first, USER)) {
+            wire.send("CONNECT {\"verbose\":false," + TestingOperator.login(first, USER, wire.nonce()) + "}");
+            wire.flush();
+            assertThat(wire.isQuiet()).isTrue();
+
+            wire.send("CONNECT {\"verbose\":false," + TestingOperator.login(other, USER, wire.nonce()) + "}");
+            wire.send("PING");
+            assertThat(wire.next()).isEqualTo("-ERR 'Authorization Violation'");
+            assertThat(wire.isClosed()).isTrue();
+        }
+    }
+
+    @Test
     void connectionEndsWhenTheUserExpires() throws Exception {
         String jwt = encode(expiring(plain(), now() + 2), ACCOUNT);
         try (TestingWire wire = dial(broker.port(), jwt, USER)) {

@@ -68,7 +68,7 @@ class LongListsTest {
             case UNSUBSCRIBE -> client.send(lines(SUBSCRIPTIONS, i -> "UNSUB " + i));
             case PERMISSIONS ->
                 nodes.get(0).broker().connections().forEach(each -> each.updatePermissions(denying(List.of("s.>"))));
-            case SECOND_CONNECT -> client.hello("\"user\":\"b\"");
+            case SECOND_CONNECT -> client.hello("\"user\":\"a\"");
             case CLOSE -> client.close();
         }
 
