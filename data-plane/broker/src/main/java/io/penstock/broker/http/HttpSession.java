@@ -359,6 +359,10 @@ public final class HttpSession extends ChannelDuplexHandler implements InputHand
 
     private void fail(Problem problem) {
         keepAlive = false;
+        if (call == null) {
+            // Many clients write the whole body before they read, and would see only a broken pipe.
+            connection.lingerLong();
+        }
         take(call == null ? problem : call.interrupted(problem));
     }
 

@@ -47,6 +47,9 @@ public abstract class SocketConnection {
     /** Whether input is dropped and no new message is taken, because the user has lost its rights. */
     private volatile boolean silenced;
 
+    /** Whether the peer may send for a while before it reads the last word. Owned by the loop. */
+    private boolean readsLate;
+
     private final InputMemory inputMemory;
     private InputHandler input;
     private final Instant started = Instant.now();
@@ -404,6 +407,11 @@ public abstract class SocketConnection {
         stopped(reason);
     }
 
+    /** Gives the peer as long as a slow consumer to read the last word, since it first sends all that it has. */
+    public final void lingerLong() {
+        readsLate = true;
+    }
+
     /** @param lastWord null for none */
     public void closeOnLoop(ClosedReason reason, byte[] lastWord) {
         assert lane.checkCurrent();
@@ -434,12 +442,14 @@ public abstract class SocketConnection {
         writeFarewell(reason);
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((ChannelFutureListener) done -> linger(reason));
         var _ = lane.loop.schedule(
-                this::closeChannel, isSlow(reason) ? SLOW_CLOSE_MILLIS : CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+                this::closeChannel,
+                isSlow(reason) || readsLate ? SLOW_CLOSE_MILLIS : CLOSE_TIMEOUT_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     /** Closes our half first and reads on for a moment: unread input would make the system drop our last word. */
     private void linger(ClosedReason reason) {
-        long millis = isSlow(reason) ? SLOW_CLOSE_MILLIS : LINGER_MILLIS;
+        long millis = isSlow(reason) || readsLate ? SLOW_CLOSE_MILLIS : LINGER_MILLIS;
         if (reason == ClosedReason.SERVER_SHUTDOWN) {
             millis = SHUTDOWN_LINGER_MILLIS;
         }
