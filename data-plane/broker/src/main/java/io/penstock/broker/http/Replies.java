@@ -1,6 +1,7 @@
 package io.penstock.broker.http;
 
 import io.penstock.broker.client.ClientConnection;
+import io.penstock.broker.internal.PullBody;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -32,7 +33,7 @@ final class Replies {
     /** Returns the reply subject of a call that begins. */
     String open(Call call) throws RequestException {
         if (call instanceof FetchCall) {
-            reply = newInbox() + "fetch";
+            reply = newInbox() + PullBody.PROMPT_REPLY;
             fetchSid = subscribe(reply);
             return reply;
         }

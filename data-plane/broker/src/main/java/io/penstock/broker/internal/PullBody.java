@@ -8,6 +8,12 @@ import java.util.Arrays;
 
 /** The body of a pull request: JSON or a count. As in nats-server, anything else asks for one message. */
 public final class PullBody {
+    /**
+     * Ends the reply subject of a client that can acknowledge nothing while its pull is open. With {@code no_wait}, that pull
+     * does not wait for acknowledgements, as others do. A field in the body would make an older leader refuse it.
+     */
+    public static final String PROMPT_REPLY = "penstock-prompt";
+
     private static final PullRequest ONE = batch(1);
 
     private static final int MAX_CACHED_BYTES = 256;

@@ -109,6 +109,13 @@ class PullConsumerTest {
     }
 
     @Test
+    void keepsNoWaitOpenForAcknowledgements() {
+        consumer("\"max_ack_pending\":1");
+        publish(2);
+        assertThat(pull("{\"batch\":2,\"no_wait\":true}").messages).hasSize(1);
+    }
+
+    @Test
     void tellsLimitsOfRequests() {
         consumer("\"max_batch\":1,\"max_expires\":2000000000,\"max_bytes\":100");
         assertThat(pull("{\"batch\":2}").take().status()).isEqualTo("409 Exceeded MaxRequestBatch of 1");

@@ -154,6 +154,41 @@ class HttpRoutesWireTest {
     }
 
     @Test
+    void aFetchDoesNotWaitForTheAcksOfItsOwnJobs() throws Exception {
+        tenant.api("CONSUMER.CREATE.JOBS.worker", """
+                {"stream_name":"JOBS","config":{"durable_name":"worker","ack_policy":"explicit","max_ack_pending":1}}""");
+        TestingHttpClient client = client();
+        client.post(password, "publish/jobs.a", "1");
+        client.post(password, "publish/jobs.a", "2");
+        long began = System.nanoTime();
+        Response first = client.post(password, FETCH, "{\"batch\":10}");
+        assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(Duration.ofSeconds(15));
+        assertThat(first.json().findValuesAsText("data")).containsExactly("1");
+        assertThat(client.post(password, FETCH, NOW).json()).hasToString("{\"messages\":[]}");
+
+        client.send(TestingHttpClient.request(password, FETCH, "{\"batch\":10}"));
+        tenant.awaitWaiting(1);
+        client().post(password, "acks", acks(first, "ack"));
+        assertThat(client.read().json().findValuesAsText("data")).containsExactly("2");
+    }
+
+    @Test
+    void aClientThatSendsItsBodySlowlyCanReadItsRefusal() throws Exception {
+        String head = "POST /v1/publish/jobs.a HTTP/1.1\r\nAuthorization: Bearer %s\r\nContent-Length: %d\r\n\r\n";
+        TestingHttpClient unknown = client().send(head.formatted("wrong", 100));
+        TestingHttpClient large = client().send(head.formatted(password, MAX_PAYLOAD + 1));
+        TestingHttpClient worker = client();
+        for (int piece = 0; piece < 10; piece++) {
+            assertThat(worker.post(password, FETCH, "{\"wait\":\"100ms\"}").status())
+                    .isEqualTo(200);
+            unknown.send("x");
+            large.send("x");
+        }
+        assertProblem(unknown.read(), 401, "unauthenticated");
+        assertProblem(large.read(), 413, "payload_too_large");
+    }
+
+    @Test
     void aHeldJobStaysWithItsWorkerWhenTheConnectionCloses() throws Exception {
         client().post(password, "publish/jobs.a", "1");
         Response fetched;

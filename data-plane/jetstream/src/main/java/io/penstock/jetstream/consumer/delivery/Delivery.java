@@ -221,7 +221,7 @@ public final class Delivery {
         }
         boolean stalled = room.stalled();
         if (stalled && room.workersFull()) {
-            return false;
+            return atStall();
         }
         if (order != null && (stalled || lookBack != null || !search.takesTurn(order, allowance))) {
             again = acks.nextInTurn(order, stalled, allowance);
@@ -230,7 +230,7 @@ public final class Delivery {
             return deliverPending(again, allowance);
         }
         if (stalled || !allowance.remains()) {
-            return false;
+            return allowance.remains() && atStall();
         }
         if (lookBack != null) {
             // New jobs come behind the earlier ones. While there is room, the search for those goes on.
@@ -329,6 +329,14 @@ public final class Delivery {
     private boolean atEnd() {
         if (pulls != null) {
             pulls.atEnd();
+        }
+        return false;
+    }
+
+    /** Nothing can be handed out before an acknowledgement; answers false. */
+    private boolean atStall() {
+        if (pulls != null) {
+            pulls.atStall();
         }
         return false;
     }

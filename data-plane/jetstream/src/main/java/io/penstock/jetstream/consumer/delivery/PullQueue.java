@@ -18,6 +18,7 @@ import io.penstock.protocol.jetstream.PullRequest;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * The pull requests of one consumer, served in turn: one that got a message and wants more goes to the end. Owned by the
@@ -356,12 +357,21 @@ final class PullQueue {
 
     /** There is nothing more to hand out now: requests that do not want to wait are told. */
     void atEnd() {
+        endImpatient(_ -> true);
+    }
+
+    /** Only acknowledgements can make room for more. As in nats-server, most requests wait for them. */
+    void atStall() {
+        endImpatient(waiter -> waiter.reply().endsWith(PullBody.PROMPT_REPLY));
+    }
+
+    private void endImpatient(Predicate<PullWaiter> which) {
         if (!anyImpatient) {
             return;
         }
         anyImpatient = false;
         waiting.removeIf(waiter -> {
-            if (waiter.noWait() && (!waiter.expires() || waiter.delivered() > 0)) {
+            if (waiter.noWait() && (!waiter.expires() || waiter.delivered() > 0) && which.test(waiter)) {
                 lastActive = loop.steady();
                 status(waiter.reply(), "404 No Messages", "");
                 return true;
