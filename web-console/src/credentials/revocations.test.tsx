@@ -51,7 +51,7 @@ it('keeps the limits of a group that the form does not show when a deny rule is 
   await press('Edit default');
   await fill('May not publish', 'a.secret,');
   await submit('Save group');
-  const after = { ...template, presets: [], publish: { allow: ['a.>'], deny: ['a.secret'] } };
+  const after = { ...template, connections: -1, presets: [], publish: { allow: ['a.>'], deny: ['a.secret'] } };
   await expectSent(
     app.api,
     `PATCH /v1/signing-key-groups/${IDS.group}`,
