@@ -107,18 +107,24 @@ class RestoredKeysTest {
 
         assertThat(cluster.api("CONSUMER.STATUS.S.c", "").get("keys")).isEqualTo(keys);
         List<Message> jobs = new ArrayList<>();
-        cluster.client.subscribe("in", job -> jobs.add(Message.of(job)));
+        List<Long> arrivals = new ArrayList<>();
+        cluster.client.subscribe("in", job -> {
+            jobs.add(Message.of(job));
+            arrivals.add(cluster.nodes.now());
+        });
         cluster.client.publish("$JS.API.CONSUMER.MSG.NEXT.S.c", "in", Headers.NONE, "9".getBytes(UTF_8));
         cluster.nodes.run(5 * SECOND);
         assertThat(TestingWorker.payloads(jobs)).as("within the limit").containsExactly("a3");
 
         for (int answered = 0; answered < 2; answered++) {
             cluster.client.publish(jobs.getLast().reply(), null, Headers.NONE, "+ACK".getBytes(UTF_8));
-            cluster.nodes.run(SECOND / 4);
+            // The balancer may have given the stream a new leader, which first waits for one interval.
+            for (int turns = 0; turns < 300 && jobs.size() < answered + 2; turns++) {
+                cluster.nodes.run(SECOND / 100);
+            }
         }
-        assertThat(TestingWorker.payloads(jobs)).as("within the rate").containsExactly("a3", "a4");
-        cluster.nodes.run(SECOND);
         assertThat(TestingWorker.payloads(jobs)).containsExactly("a3", "a4", "a5");
+        assertThat(arrivals.get(2) - arrivals.get(1)).as("within the rate").isGreaterThan(SECOND * 9 / 10);
     }
 
     @ParameterizedTest
